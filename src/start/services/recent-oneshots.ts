@@ -18,8 +18,8 @@ import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 
 export interface RecentDependency {
   readonly oneshot: UnitFacts;
-  /** The units that have yet to start and require the oneshot too. They stay down if a second run fails. */
-  readonly sharedWith: readonly string[];
+  /** True if a unit that has yet to start requires the oneshot too. That unit stays down if a second run fails. */
+  readonly isShared: boolean;
 }
 
 /** Returns the oneshots that the request for a unit other than a daemon has to leave out. */
@@ -31,7 +31,7 @@ export async function findFinishedDependencies(
   const since = await findBeginOfStart(context, firstRunAt);
   const recent = await findRecentDependencies(unit, since, context.ports.systemd);
   const isRetry = unit.conditionAt > since || context.progress.handled.has(unit.name);
-  return recent.filter(({ sharedWith }) => !isRetry || sharedWith.length > 0).map(({ oneshot }) => oneshot.name);
+  return recent.filter(({ isShared }) => !isRetry || isShared).map(({ oneshot }) => oneshot.name);
 }
 
 export async function findRecentDependencies(
@@ -49,8 +49,7 @@ export async function findRecentDependencies(
     const others = [...oneshot.requiredBy, ...oneshot.boundBy].filter(
       name => !started.has(name) && !isMusterUnit(name),
     );
-    const waiting = (await Promise.all(others.map(readUnit))).filter(hasYetToStart);
-    recent.push({ oneshot, sharedWith: waiting.map(({ id }) => id) });
+    recent.push({ oneshot, isShared: (await Promise.all(others.map(readUnit))).some(hasYetToStart) });
   }
   return recent;
 }

@@ -2,11 +2,9 @@
  * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
  * such as an iSCSI login.
  */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import type { ObservationStatus, PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
 import { findResourceOfUnit } from '../../prerequisites/shared/left-to-resource.ts';
 import { skipOneshotsUnit } from '../../system/muster-units.ts';
@@ -37,7 +35,7 @@ import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
 import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
 import { isUpOrStarting, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
-import { findBeginOfStart, findRecentDependencies } from '../services/recent-oneshots.ts';
+import { findBeginOfStart, findRecentDependencies, type RecentDependency } from '../services/recent-oneshots.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -313,22 +311,16 @@ function mayHaveStartedTooEarly(context: RunContext, { isRequired, hasWaited, is
   return isRequired && (hasWaited || isRetry === true || wasRestartedBySystemd(context));
 }
 
-/**
- * A second run may fail and cost these units their start. muster takes that risk for a oneshot that may have run too
- * early, but risks the start of a daemon only after a first request has not helped.
- */
-async function mayRiskStartOf(
-  units: readonly string[],
-  context: RunContext,
-  prerequisite: StartHandle,
-): Promise<boolean> {
-  if (units.length === 0) return true;
+/** A second run may fail and cost another unit its start. That is worth the risk only if the cluster stays down otherwise, or is up. */
+function mayRepeatSharedOneshots(context: RunContext, facts: UnitFacts, prerequisite: StartHandle): boolean {
   if (!mayHaveStartedTooEarly(context, prerequisite)) return false;
-  if (prerequisite.isDeferred) return getClusterStackState(context) === 'running';
-  if (prerequisite.isRetry || wasRestartedBySystemd(context)) return true;
-  const readUnit = createCachedUnitReader(context.ports.systemd);
-  const atRisk = await findReachableUnits(units, readUnit, ({ requiredBy, boundBy }) => [...requiredBy, ...boundBy]);
-  return !clusterDaemonUnits.some(daemon => atRisk.has(daemon));
+  if (!prerequisite.isRetry && !hasHadItsChance(context, facts)) return false;
+  return !prerequisite.isDeferred || getClusterStackState(context) === 'running';
+}
+
+/** True if a start of the unit has ended, or has outlasted a run. */
+function hasHadItsChance(context: RunContext, facts: UnitFacts): boolean {
+  return facts.conditionAt > 0 && (facts.job === undefined || wasRestartedBySystemd(context));
 }
 
 /** The first request also leaves out the finished oneshots that another prerequisite awaits or pulls in. */
@@ -336,13 +328,12 @@ async function findOneshotsToOmit(context: RunContext, facts: UnitFacts, prerequ
   const { systemd } = context.ports;
   const awaited = prerequisite.isRetry ? [] : [...(await readAwaitedUnitIds(context))];
   const others = awaited.filter(unit => unit !== facts.id);
+  const sparesShared = !mayRepeatSharedOneshots(context, facts, prerequisite);
 
+  const isOmitted = ({ oneshot, isShared }: RecentDependency): boolean =>
+    (isShared && sparesShared) || [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));
   const recent = await findRecentDependencies(facts, await findBeginOfStart(context, context.beganAt), systemd);
-  const finished = await flatMapAsync(recent, async ({ oneshot, sharedWith }) => {
-    const isOfOtherEntry = [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));
-    const mayRunAgain = !isOfOtherEntry && (await mayRiskStartOf(sharedWith, context, prerequisite));
-    return mayRunAgain ? [] : [oneshot.name];
-  });
+  const finished = recent.filter(isOmitted).map(({ oneshot }) => oneshot.name);
   if (finished.length === 0) return [];
   // systemd settles a conflict only for a request with all dependencies.
   const conflicting = await systemd.list(listConflictingUnits(facts));

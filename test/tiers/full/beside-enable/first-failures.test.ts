@@ -80,13 +80,13 @@ const storeFails = (wait: string): Record<string, string> => ({
   'corosync.service.d/site.conf': `[Unit]\n${needs('store.service').join('\n')}\n`,
 });
 
-function runsTooEarly(title: string, units: Record<string, string>): Life {
+function runsTooEarly(title: string, units: Record<string, string>, settings = ''): Life {
   const musterWaitsForSan = withMuster(until('systemctl show -P StatusText muster | grep -q san'));
   const steps = ['rm /srv/san', boot, until('[ -e /run/scanned ]'), musterWaitsForSan, sanReturns];
   return {
     ...onDummies,
     title,
-    config: startsStore(', after: [san]'),
+    config: startsStore(', after: [san]') + settings,
     files: unitFiles(units),
     arrange: 'systemctl enable store',
     // The enabled node would wait for the LUN without end.
@@ -112,6 +112,7 @@ const sharedScans = [
   runsTooEarly(
     'such a scan whose unit waits for the LUN',
     shareScanWith(oneshot({ unit: needs('scan.service'), start: until('[ -e /run/lun ]') })),
+    'deadline: 20s\n',
   ),
   runsTooEarly(
     'such a scan whose unit has a condition on the LUN',
