@@ -1,7 +1,7 @@
 /** A stop of a service takes other units down with it. `muster up --recover` brings them back, as a restart by systemd would. */
 import { readCib } from '../../cluster/pacemaker/cib.ts';
 import { findResourceUnitsStartedWith, type ResourceUnit } from '../../cluster/pacemaker/resource-units.ts';
-import { getResourceManagerUnit } from '../../cluster/unit-names.ts';
+import { getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -41,16 +41,16 @@ export async function parkUnitsBeforePacemaker(
   ports: Ports,
 ): Promise<string[]> {
   const readUnit = createCachedUnitReader(ports.systemd);
+  const isDependent = (unit: string): boolean => units.includes(unit);
   const [gate, manager] = await Promise.all([readUnit(gateUnit), readUnit(getResourceManagerUnit(config))]);
   if (gate.loadState !== 'loaded' || isUp(manager)) return [];
+  const ahead = await findReachableUnits([manager.id], readUnit, ({ after }) => after.filter(isDependent));
   const ofServices = await findOneshotsOfStoppedServices(config, ports);
   const late = await flatMapAsync(units, async unit =>
-    manager.after.includes(unit) && (await mayBeParked(await readUnit(unit), ofServices, ports)) ? [] : [unit],
+    ahead.has(unit) && (await mayBeParked(await readUnit(unit), ofServices, ports)) ? [] : [unit],
   );
   // A parked unit would overtake one that starts only after the services.
-  const lateOrBehind = await findReachableUnits(late, readUnit, ({ before }) =>
-    before.filter(unit => units.includes(unit)),
-  );
+  const lateOrBehind = await findReachableUnits(late, readUnit, ({ before }) => before.filter(isDependent));
   const early = units.filter(unit => !lateOrBehind.has(unit));
   if (early.length === 0) return [];
   const entries = await Promise.all(early.map(unit => createDependentEntry(unit, config.services, readUnit)));
@@ -58,8 +58,10 @@ export async function parkUnitsBeforePacemaker(
   return early;
 }
 
+/** The services up to pacemaker run these again in time. */
 async function findOneshotsOfStoppedServices({ services }: Config, ports: Ports): Promise<string[]> {
-  const states = await ports.systemd.list(services.map(({ unit }) => unit));
+  const later = listServicesAfterDaemons(services);
+  const states = await ports.systemd.list(services.filter(service => !later.includes(service)).map(({ unit }) => unit));
   const stopped = states.filter(state => !isUp(state)).map(({ name }) => name);
   return (await findOneshotsPulledIn(stopped, ports)).map(({ id }) => id);
 }

@@ -126,6 +126,16 @@ const followsLateUnit: Life = {
   ],
 };
 
+const chain: Life = {
+  ...oneshotOfService,
+  title: 'a unit that needs the service through another',
+  site: {
+    'store.service': storeUnit('After=corosync.service'),
+    'db.service': needsStore(),
+    'app.service': oneshot({ unit: ['Requires=db.service', 'After=db.service', 'Before=pacemaker.service'] }),
+  },
+};
+
 const partOfCorosync: Life = {
   ...onDummies,
   title: 'a part of corosync',
@@ -177,6 +187,7 @@ compareBesideEnable([
   needsOneshot,
   oneshotOfService,
   followsLateUnit,
+  chain,
   partOfCorosync,
   wantsResource,
   wantsResourceBeforePacemaker,
