@@ -15,10 +15,12 @@ licence: MIT and others, see copyright
 
 deb:
   section: admin
-  # The first four are what Node.js asks for. dpkg-shlibdeps would name the versions of the machine that builds the package, and
+  # `dpkg -i` would otherwise replace a muster that runs with one that cannot, and leave out the steps of the upgrade.
+  preDepends:
+    - libatomic1
+  # The first three are what Node.js asks for. dpkg-shlibdeps would name the versions of the machine that builds the package, and
   # Debian 11 would refuse it. flock (util-linux) is essential.
   depends:
-    - libatomic1
     - libc6 (>= 2.28)
     - libgcc-s1
     - libstdc++6 (>= 7)

@@ -51,6 +51,7 @@ function controlFile(
     Architecture: release.architecture.deb,
     Maintainer: maintainer,
     'Installed-Size': String(size),
+    'Pre-Depends': deb.preDepends.join(', '),
     Depends: deb.depends.join(', '),
     Recommends: deb.recommends.join(', '),
     Suggests: deb.suggests.join(', '),

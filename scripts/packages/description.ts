@@ -23,7 +23,14 @@ const description = z.strictObject({
   description: z.string(),
   maintainer: z.string(),
   licence: z.string(),
-  deb: z.strictObject({ section: z.string(), depends: list, recommends: list, suggests: list, enhances: list }),
+  deb: z.strictObject({
+    section: z.string(),
+    preDepends: list,
+    depends: list,
+    recommends: list,
+    suggests: list,
+    enhances: list,
+  }),
   rpm: z.strictObject({
     requires: list,
     scriptsRequire: z.strictObject({ post: list, preun: list, postun: list }),

@@ -99,9 +99,10 @@ async function commandFiles({ files, program }: InstallContext): Promise<FileToI
   // other Node.js, because the original may be removed.
   const shared = runtime === (await files.realPath(distributionRuntime));
   const launcher = `#!/bin/sh\n# Written by muster install.\nexec ${shared ? distributionRuntime : runtimePath} ${bundlePath} "$@"\n`;
+  // Node.js comes first, because the new program may refuse the old one if the upgrade is interrupted.
   return [
-    await copyOf(program.bundle, bundlePath, 'the program', 0o644),
     ...(shared ? [] : [await copyOf(runtime, runtimePath, 'Node.js', 0o755)]),
+    await copyOf(program.bundle, bundlePath, 'the program', 0o644),
     buildTextFileToInstall(manualInstallPaths.command, 'the command', launcher, 0o755),
   ];
 }

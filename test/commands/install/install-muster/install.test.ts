@@ -20,8 +20,8 @@ const paths = {
 test('says line by line what it does, and starts and stops nothing', async () => {
   const node = machine();
   expect(await node.install(storage)).toEqual([
-    'write /usr/local/lib/muster/muster.mjs (the program)',
     'write /usr/local/lib/muster/node (Node.js)',
+    'write /usr/local/lib/muster/muster.mjs (the program)',
     'write /usr/local/sbin/muster (the command)',
     'write /usr/local/lib/muster/schema.json (the JSON Schema of the prerequisites file, for editors)',
     'write /usr/local/share/man/man8/muster.8 (the man page of muster)',
@@ -89,8 +89,8 @@ test('the executable takes the place of a bundle, and is in place before the bun
   node.runAs({ form: 'executable', executable: '/opt/muster/muster' });
   expect(await node.install(plain)).toEqual([
     'write /usr/local/sbin/muster (the program)',
-    `remove ${paths.runtime}`,
     `remove ${paths.bundle}`,
+    `remove ${paths.runtime}`,
     'try /usr/local/sbin/muster --version',
     'reload the unit files of systemd',
   ]);

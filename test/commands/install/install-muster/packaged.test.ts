@@ -69,8 +69,8 @@ test('removes a manual installation, units first, and keeps the record of enable
     'remove /usr/local/share/man/man8/muster.8',
     'remove /usr/local/lib/muster/schema.json',
     'remove /usr/local/sbin/muster',
-    'remove /usr/local/lib/muster/node',
     'remove /usr/local/lib/muster/muster.mjs',
+    'remove /usr/local/lib/muster/node',
     'try /usr/sbin/muster --version',
     'reload the unit files of systemd',
   ]);

@@ -104,6 +104,7 @@ describe('the packages', () => {
       .sort(numerically)
       .at(-1);
     expect(run('dpkg-deb', '--field', deb, 'Depends')).toContain(`libc6 (>= ${newest ?? 'none'})`);
+    expect(run('dpkg-deb', '--field', deb, 'Pre-Depends')).toContain('libatomic1');
   });
 
   it('declare what the scripts of the .rpm call', () => {
