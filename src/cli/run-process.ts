@@ -25,8 +25,7 @@ const threadPoolSize = '16';
 /** Runs the command line that this process was started with, and ends the process. */
 export async function runCliAndExit(): Promise<void> {
   process.env['UV_THREADPOOL_SIZE'] ??= threadPoolSize;
-  // Remove Node's limit on listeners, because hundreds of prerequisite checks may listen to one abort signal. Node
-  // before version 24 would print a leak warning for that.
+  // The number of listeners grows with the prerequisites, and Node would warn of a leak.
   setMaxListeners(0);
 
   // Catch write errors on stdout and stderr. A closed pipe (`muster up | head`) or a full disk must not abort a cluster
@@ -95,8 +94,14 @@ function startDebugLog({ environment, err, errIsJournal }: ProcessConsole): void
  */
 function exit(code: number): void {
   const hasBusyThread = process.getActiveResourcesInfo().some(name => /^(FSReq|GetAddrInfo)/.test(name));
-  if (hasBusyThread) process.execve?.('/bin/sh', ['sh', '-c', 'exit "$1"', 'sh', String(code)], {});
-  process.exit(code);
+  if (!hasBusyThread) process.exit(code);
+  try {
+    process.execve?.('/bin/sh', ['sh', '-c', 'exit "$1"', 'sh', String(code)], {});
+  } catch (error) {
+    logError(error);
+  }
+  // Only a signal can still end the process.
+  process.kill(process.pid, 'SIGKILL');
 }
 
 /**
