@@ -87,5 +87,5 @@ function skipToSystemctl(argv: readonly string[]): readonly string[] {
 
 /** An init script hands its verb to systemd, as `service` does. */
 function expandInitScript(word: string): string[] {
-  return word.startsWith('/etc/init.d/') ? ['service', basename(word)] : [word];
+  return /^\/etc\/(rc\.d\/)?init\.d\//.test(word) ? ['service', basename(word)] : [word];
 }

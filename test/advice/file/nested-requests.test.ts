@@ -49,6 +49,7 @@ test.each([
   ['systemctl restart "$FRONT"', true],
   ['service web restart', true],
   ['/etc/init.d/web restart', true],
+  ['/etc/rc.d/init.d/web reload', true],
   ['/etc/init.d/web status', false],
   ['invoke-rc.d --quiet web reload', true],
   ['case $1 in\n  up) systemctl start web ;;\nesac', true],
