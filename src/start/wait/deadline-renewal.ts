@@ -9,8 +9,8 @@ import { wasRestartedBySystemd, type RunContext } from '../context/run-context.t
 const maxWaitMs: Milliseconds = 50 * 60_000;
 
 export class DeadlineRenewal {
-  /** True if the current wait would gain from a longer deadline. */
-  isNeeded = false;
+  /** True if the current wait would gain from a longer deadline. It runs only at the deadline, because it may read all prerequisites. */
+  isNeeded = (): boolean => false;
   /** The time by which this run has extended its deadline. */
   renewedBy: Milliseconds = 0;
   readonly #context: RunContext;
@@ -22,7 +22,7 @@ export class DeadlineRenewal {
   /** Returns the time at which the wait ends. */
   renewIfDue(deadlineAt: Milliseconds): Milliseconds {
     const { config, ports, emit } = this.#context;
-    const isDue = this.isNeeded && ports.clock.now() >= deadlineAt;
+    const isDue = ports.clock.now() >= deadlineAt && this.isNeeded();
     if (!isDue || !this.#mayRenew) return deadlineAt;
     this.renewedBy += config.deadline;
     emit({ type: 'deadline-renewed' });

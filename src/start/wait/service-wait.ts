@@ -109,7 +109,7 @@ async function waitForRequires(
       deadlineAt = renewal.renewIfDue(deadlineAt);
       const { verdict, statuses } = watchlist.decide(deadlineAt, awaited);
       // Only a new run reads the file again, so a missing prerequisite is no reason.
-      renewal.isNeeded = required.some(({ name }) => statuses.get(name)?.is === 'settling');
+      renewal.isNeeded = () => required.some(({ name }) => statuses.get(name)?.is === 'settling');
       if (hasWaitFailed(verdict))
         return skipService(context, unit, describeUnmet(context, watchlist, { verdict, statuses }));
 

@@ -237,10 +237,11 @@ export class PrerequisiteWaiter {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isStillAwaited(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
-    this.renewal.isNeeded = needsLongerDeadline(lastFirst, statuses);
-    this.#context.progress.lacksPrerequisite = lastFirst
-      .filter(({ name, required }) => required && statuses.get(name)?.is !== 'skipped')
-      .some(({ name }) => ['unmet', 'broken'].includes(this.watchlist.getObservation(name).status));
+    this.renewal.isNeeded = () => needsLongerDeadline(lastFirst, statuses);
+    this.#context.progress.lacksPrerequisite = lastFirst.some(({ name, required }) => {
+      const { status } = this.watchlist.getObservation(name);
+      return required && (status === 'unmet' || status === 'broken') && statuses.get(name)?.is !== 'skipped';
+    });
     const failure = this.#failurePredictor.predict(lastFirst, statuses, jobsAhead.delaysCorosync);
     if (failure) this.noteMetPrerequisites();
     this.queue.expectedFailure = failure;

@@ -16,7 +16,7 @@ test.for([
     identity: { ...identity, trigger: 'boot', attempt: { number: 2, triedMs, last: 'late' } },
   });
   const renewal = new DeadlineRenewal(context);
-  renewal.isNeeded = isNeeded;
+  renewal.isNeeded = () => isNeeded;
   const deadlineAt = context.ports.clock.now() + left;
 
   expect(renewal.renewIfDue(deadlineAt)).toBe(deadlineAt + gains);
