@@ -4,7 +4,7 @@
  */
 import * as z from 'zod/mini';
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
-import { createAbortScope, ignoreAbort, timedOut, withTimeout } from '../../lib/async.ts';
+import { createAbortScope, timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { formatTimestamp } from '../../lib/iso-time.ts';
@@ -22,7 +22,7 @@ import { isInactive, isInactiveWithoutJob, type UnitState } from '../../system/s
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
 import { disableCtrlZ } from './suspend.ts';
-import { sendTypedRunHeartbeats, TypedRunWatch } from './typed-run-heartbeat.ts';
+import { answerHeartbeatRequests, TypedRunWatch } from './typed-run-heartbeat.ts';
 
 export type LockContext = Pick<
   CommandContext,
@@ -153,12 +153,9 @@ async function tryRunLock(
 
   const lock = await tryLockFile(system, `${runtime}/lock`, describe(0));
   if (!lock.acquired) return lock;
-  const holding = new AbortController();
-  sendTypedRunHeartbeats(count => lock.update(describe(count)), host, holding.signal).catch(
-    ignoreAbort(holding.signal),
-  );
+  const stopAnswering = answerHeartbeatRequests(count => lock.update(describe(count)), system);
   const release = (): void => {
-    holding.abort();
+    stopAnswering();
     lock.release();
   };
   return { ...lock, release };

@@ -71,6 +71,10 @@ export interface HostSystemAccess {
   stopOnSignals(stop: RunStopController, onHangup?: () => void): void;
   /** Sends SIGKILL. Never throws. */
   kill(pid: number): void;
+  /** Asks the holder of the lock for a heartbeat. Never throws. */
+  requestHeartbeat(pid: number): void;
+  /** Returns the function that removes the handler. */
+  onHeartbeatRequest(handler: () => void): () => void;
   /** Makes SIGTSTP (Ctrl-Z) do nothing but call `refused`. Returns the function that ends this. */
   refuseSuspend(refused: () => void): () => void;
 }

@@ -1,29 +1,26 @@
 /**
  * muster.service waits for the lock of a typed run. That run may freeze, as when its terminal takes no more output, so it
- * counts heartbeats in the text of the lock.
+ * counts heartbeats in the text of the lock. It does so only on request, so that a run wakes for nothing but events.
  */
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { musterRunFolder } from '../../system/muster-units.ts';
-import type { Ports } from '../../system/ports.ts';
 import type { CommandContext } from './command-context.ts';
+import type { HostSystemAccess } from './process.ts';
 
-const heartbeatIntervalMs: Milliseconds = 5000;
 /** The fallback gives muster.service the same time. */
 const silenceLimitMs: Milliseconds = 120_000;
 
-/** Rejects when `signal` aborts. */
-export async function sendTypedRunHeartbeats(
-  write: (count: number) => void,
-  { clock, files }: Pick<Ports, 'clock' | 'files'>,
-  signal: AbortSignal,
-): Promise<never> {
-  for (let count = 1; ; count += 1) {
-    await clock.sleep(heartbeatIntervalMs, signal);
+/** Returns the function that ends this. */
+export function answerHeartbeatRequests(write: (count: number) => void, system: HostSystemAccess): () => void {
+  let count = 0;
+  const answer = async (): Promise<void> => {
     // A run whose file calls hang cannot work either.
-    await files.type(musterRunFolder).catch(logError);
+    await system.host.files.type(musterRunFolder).catch(logError);
+    count += 1;
     write(count);
-  }
+  };
+  return system.onHeartbeatRequest(() => void answer());
 }
 
 interface LockHolder {
@@ -53,6 +50,7 @@ export class TypedRunWatch {
   check(run: LockHolder | undefined): void {
     if (run?.pid === undefined) return;
     const { pid, heartbeats } = run;
+    if (heartbeats !== undefined) this.#context.system.requestHeartbeat(pid);
     const isSilent = heartbeats !== undefined && pid === this.#last?.pid && heartbeats === this.#last.heartbeats;
     const wasKilled = this.#silentFor >= silenceLimitMs;
     this.#last = run;

@@ -59,7 +59,12 @@ export function createHostSystem(version: string) {
     writeHeartbeat,
     program: findRunningProgram,
     runChecksInChild: runChildMuster,
-    kill,
+    kill: (pid: number) => sendSignal(pid, 'SIGKILL'),
+    requestHeartbeat: (pid: number) => sendSignal(pid, heartbeatRequest),
+    onHeartbeatRequest(handler: () => void) {
+      process.on(heartbeatRequest, handler);
+      return () => void process.off(heartbeatRequest, handler);
+    },
     refuseSuspend(onRefused: () => void) {
       process.on('SIGTSTP', onRefused);
       return () => void process.off('SIGTSTP', onRefused);
@@ -92,9 +97,12 @@ async function writeToSystemConsole(line: string): Promise<void> {
   await writeFile('/dev/console', `${replaceControlCharacters(line)}\r\n`, { flag }).catch(logError);
 }
 
-function kill(pid: number): void {
+/** A signal needs no space in /run, and a process without a handler ignores this one. */
+const heartbeatRequest = 'SIGURG';
+
+function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
-    process.kill(pid, 'SIGKILL');
+    process.kill(pid, signal);
   } catch (error) {
     logError(error);
   }

@@ -11,37 +11,44 @@ function heldBy(pid: number, heartbeats: number | undefined): LockResult {
   return { acquired: false, holder };
 }
 
-test('a typed run counts heartbeats from the moment it has the lock, even if no boot waits yet', async () => {
-  const testNode = node({ file });
+test('a typed run counts one heartbeat for each request, and none by itself', async () => {
+  let request: (() => void) | undefined;
+  const onHeartbeatRequest = (handler: () => void): (() => void) => {
+    request = handler;
+    return () => (request = undefined);
+  };
+  const testNode = node({ file, system: { onHeartbeatRequest } });
   const { clock, files } = testNode.world.host;
   const run = await testNode.begin('up');
   const counts: unknown[] = [];
-  for (const step of [1000, 60_000, 60_000]) {
-    await clock.advance(step);
+  for (const isRequested of [false, true, false, true]) {
+    if (isRequested) request?.();
+    await clock.advance(30_000);
     counts.push(/"heartbeats":(\d+)/.exec(testNode.locks.get('/run/muster/lock') ?? '')?.[1]);
   }
   files.put('/srv/san');
   await run.end();
-  await clock.advance(60_000);
-  expect(counts).toEqual(['0', '12', '24']);
-  expect(testNode.locks.size).toBe(0);
+  expect(counts).toEqual(['0', '1', '1', '2']);
+  expect([testNode.locks.size, request]).toEqual([0, undefined]);
 });
 
-test.each<[string, (now: number) => number | undefined, number[]]>([
+test.each<[string, (requests: number) => number | undefined, number[]]>([
   ['has stopped its heartbeats', () => 9, [77]],
   ['has frozen before its first heartbeat', () => 0, [77]],
-  ['sends heartbeats', now => now, []],
+  ['answers each request', requests => requests, []],
   ['is of a version without heartbeats', () => undefined, []],
-])('whether muster.service kills a typed run that %s', async (_, heartbeatsAt, expected) => {
+])('whether muster.service kills a typed run that %s', async (_, heartbeatsAfter, expected) => {
   const killed: number[] = [];
+  let requests = 0;
   const testNode: ReturnType<typeof node> = node({
     system: {
       identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 412, version: '0.1.0' }),
       kill: pid => void killed.push(pid),
+      requestHeartbeat: () => void (requests += 1),
       lock: () => {
         const now = testNode.world.host.clock.now();
         const isFree = killed.length > 0 || now > 600_000;
-        return Promise.resolve(isFree ? free : heldBy(77, heartbeatsAt(now)));
+        return Promise.resolve(isFree ? free : heldBy(77, heartbeatsAfter(requests)));
       },
     },
   });

@@ -56,6 +56,8 @@ export function commandLine(changes: Partial<HostSystemAccess> = {}, node = mach
       program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
       stopOnSignals: () => undefined,
       kill: () => undefined,
+      requestHeartbeat: () => undefined,
+      onHeartbeatRequest: () => () => undefined,
       refuseSuspend: () => () => undefined,
       ...changes,
     },

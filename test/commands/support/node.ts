@@ -118,6 +118,8 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
       world.stop = stop;
     },
     kill: () => undefined,
+    requestHeartbeat: () => undefined,
+    onHeartbeatRequest: () => () => undefined,
     refuseSuspend: () => () => undefined,
     ...changed,
   });

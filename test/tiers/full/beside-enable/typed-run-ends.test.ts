@@ -38,6 +38,18 @@ compareBesideEnable([
         checks: [endsReady],
       },
       {
+        title: 'it answers muster.service, and starts the cluster',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(`${typeMusterUp}; ${until(`grep -q '"heartbeats":2' /run/muster/lock`)}`),
+          sanReturns,
+          waitFor('pacemaker.service'),
+          withMuster(waitFor('muster.service')),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+      {
         title: 'it freezes',
         steps: [
           ...bootWithoutSan,
