@@ -55,14 +55,14 @@ try {
   if (!(await isMadeFrom(key))) {
     await putInPlace(output, async unfinished => {
       const runtime = join(work, 'node');
-      // Nothing reads the symbols, which are a seventh of the file.
+      // Nothing reads the symbols, which are a fifth of the file.
       if (canStrip) await run(strip, ['--strip-all', '-o', runtime, node]);
       else await copyFile(node, runtime);
       await addSnapshot(runtime, basename(script), unfinished);
     });
     await writeFile(keyFile, key);
   }
-  const larger = canStrip ? '' : ', a sixth more than with the program strip (Debian package binutils)';
+  const larger = canStrip ? '' : ', a quarter more than with the program strip (Debian package binutils)';
   if (process.env.npm_lifecycle_event === 'build:exe')
     console.error(`build: ${relative('.', output)}: ${Math.round((await stat(output)).size / 1e6)} MB${larger}`);
 } finally {

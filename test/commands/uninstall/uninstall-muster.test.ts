@@ -17,8 +17,8 @@ test('puts back exactly what was there, the gate first, and starts nothing', asy
   await node.install(storage);
   expect(await node.uninstall()).toEqual([
     ...takenBack,
-    'remove /usr/local/lib/muster/muster.mjs',
     'remove /usr/local/lib/muster/node',
+    'remove /usr/local/lib/muster/muster.mjs',
     'remove /usr/local/sbin/muster',
     'remove /usr/local/lib/muster/schema.json',
     'remove /usr/local/share/man/man8/muster.8',

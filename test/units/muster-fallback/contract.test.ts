@@ -65,6 +65,7 @@ test('the lock leaves the services of the file to a `muster up` by hand, for as 
   const system = {
     identity: () => ({ pid: 4711, trigger: 'manual' }),
     lock: (path: string, holder: string) => acquireLock(node.root + path, holder),
+    onHeartbeatRequest: () => () => undefined,
   };
   const caller = { system, runtime: musterRunFolder, host: { clock: createVirtualClock() } };
   const lock = await acquireRunLock(caller as unknown as CommandContext, 'up');
