@@ -16,7 +16,7 @@ import { ScriptTracer } from '../start-scripts/trace.ts';
 export interface NestedRequests {
   /** Maps each service of the file to the units that its start waits for. */
   readonly byService: ReadonlyMap<string, readonly string[]>;
-  /** False if muster could not read a script, so that it may have missed a request. */
+  /** False if muster could not read a unit file or a script, so that it may have missed a request. */
   readonly isComplete: boolean;
 }
 
@@ -28,12 +28,20 @@ export async function readNestedRequests(node: NodeFacts, clock: Ports['clock'])
     { ...node.files, read: (...args) => node.saved.read(...args) },
     { clock, signal: new AbortController().signal },
   );
+  const unreadUnitFiles = new Set<string>();
+  // The bounded reader gives up after a script that hangs, so it does not read the unit files.
+  const readUnitFile = (path: string): Promise<string | undefined> =>
+    node.saved.read(path).catch((error: unknown) => {
+      logError(error);
+      unreadUnitFiles.add(path);
+      return undefined;
+    });
   const byService = new Map<string, string[]>();
   for (const service of node.services) {
     const units = [service, ...listHooks(await node.unit(service), node)];
-    byService.set(service, await flatMapAsync(units, unit => readRequestedUnits(unit, node, reader)));
+    byService.set(service, await flatMapAsync(units, unit => readRequestedUnits(unit, node, reader, readUnitFile)));
   }
-  return { byService, isComplete: reader.failures.size === 0 };
+  return { byService, isComplete: unreadUnitFiles.size === 0 && reader.failures.size === 0 };
 }
 
 /** Returns the unlisted services that each start of this one pulls in and waits for. */
@@ -52,11 +60,14 @@ export async function findServicesRequesting(
   return node.services.filter(other => other !== unit && byService.get(other)?.some(name => names.includes(name)));
 }
 
-async function readRequestedUnits(service: string, node: NodeFacts, reader: BoundedFileReader): Promise<string[]> {
+async function readRequestedUnits(
+  service: string,
+  node: NodeFacts,
+  reader: BoundedFileReader,
+  readUnitFile: BoundedFileReader['read'],
+): Promise<string[]> {
   const { id, fragmentPath, dropInPaths } = await node.unit(service);
-  // The bounded reader gives up after a script that hangs, so it does not read the unit files.
-  const read = (path: string): Promise<string | undefined> => node.saved.read(path).catch(logError);
-  const unit = await readSettingsOfFiles(id, [fragmentPath, ...dropInPaths].filter(Boolean), { read });
+  const unit = await readSettingsOfFiles(id, [fragmentPath, ...dropInPaths].filter(Boolean), { read: readUnitFile });
   const environment = unit.settings.filter(({ key }) => !key.startsWith('Exec'));
 
   const requested: string[] = [];

@@ -314,12 +314,12 @@ function mayHaveStartedTooEarly(context: RunContext, { isRequired, hasWaited, is
 /** A second run may fail and cost another unit its start. That is worth the risk only if the cluster stays down otherwise, or is up. */
 function mayRepeatSharedOneshots(context: RunContext, facts: UnitFacts, prerequisite: StartHandle): boolean {
   if (!mayHaveStartedTooEarly(context, prerequisite)) return false;
-  if (!prerequisite.isRetry && !hasHadItsChance(context, facts)) return false;
+  if (!prerequisite.isRetry && !hasStartEndedOrOutlastedRun(context, facts)) return false;
   return !prerequisite.isDeferred || getClusterStackState(context) === 'running';
 }
 
-/** True if a start of the unit has ended, or has outlasted a run. */
-function hasHadItsChance(context: RunContext, facts: UnitFacts): boolean {
+/** A start that is merely slow does not show that a oneshot has run too early. */
+function hasStartEndedOrOutlastedRun(context: RunContext, facts: UnitFacts): boolean {
   return facts.conditionAt > 0 && (facts.job === undefined || wasRestartedBySystemd(context));
 }
 

@@ -93,3 +93,19 @@ test.each([
   const requests = await readNestedRequests(facts, createVirtualClock());
   expect(await findServicesRequesting('web.service', requests, facts)).toEqual(requesters);
 });
+
+test.each([
+  ['no file', undefined, true],
+  ['the unit file', dropIn, false],
+  ['the script', script, false],
+])('whether the requests are complete if reading fails for %s', async (_, unreadable, isComplete) => {
+  const readable = files({ [dropIn]: `[Service]\nExecStartPre=/bin/sh ${script}\n`, [script]: 'true' });
+  const facts = createNodeFacts(config('services: [corosync, pacemaker, db]'), {
+    systemd: fakeSystemd(node({ 'db.service': { dropInPaths: [dropIn] } })),
+    files: {
+      ...readable,
+      read: (path, ...rest) => (path === unreadable ? Promise.reject(new Error('EIO')) : readable.read(path, ...rest)),
+    },
+  });
+  expect((await readNestedRequests(facts, createVirtualClock())).isComplete).toBe(isComplete);
+});
