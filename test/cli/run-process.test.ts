@@ -147,6 +147,24 @@ describe.each(forms)('the program as $form', ({ build, name }) => {
   });
 });
 
+describe('with a thread that is stuck in a file', () => {
+  let program: Shipped;
+  beforeAll(() => {
+    program = buildBundle();
+    program.shell('mkfifo stuck');
+  });
+  afterAll(() => program.remove());
+
+  test.each([
+    ['with its own status', '', '2'],
+    ['by a signal if it cannot become a shell', "process.execve = () => { throw new Error('ENOENT'); };", '137'],
+  ])('the process ends %s', (_, fault, status) => {
+    const preload = program.write('preload.cjs', `require('node:fs').open('stuck', () => {});\n${fault}\n`);
+    const { out } = program.shell('muster upp; echo $?', { NODE_OPTIONS: `--require ${preload}` });
+    expect(out).toBe(`${status}\n`);
+  });
+});
+
 test('the bundle names no path of the machine that built it', () => {
   const bundle = buildBundle();
   const text = readFileSync(bundle.program, 'utf8');
