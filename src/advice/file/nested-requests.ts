@@ -91,9 +91,11 @@ async function listLinesThatDelayStart(unit: UnitFileSettings, node: NodeFacts):
 function skipToSystemctl(argv: readonly string[]): readonly string[] {
   const first = argv.findIndex(word => /(^|bin\/)(systemctl|ssh|podman|docker)$/.test(word));
   if (first !== -1) return argv.slice(first);
-  const words = argv.filter(word => !word.startsWith('-'));
-  const [program = '', unit = '', verb = ''] = words.flatMap(expandInitScript);
-  return /(^|\/)(service|invoke-rc\.d)$/.test(program) ? ['systemctl', verb, unit] : [];
+  const words = argv.filter(word => !word.startsWith('-')).flatMap(expandInitScript);
+  const program = words.findIndex(word => /(^|bin\/)(service|invoke-rc\.d)$/.test(word));
+  if (program === -1) return [];
+  const [unit = '', verb = ''] = words.slice(program + 1);
+  return ['systemctl', verb, unit];
 }
 
 /** An init script hands its verb to systemd, as `service` does. */

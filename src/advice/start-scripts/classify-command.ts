@@ -4,37 +4,53 @@ import { clusterDaemonUnits, corosync, pacemaker } from '../../cluster/unit-name
 import { addDefaultUnitSuffix } from '../../system/systemd/unit-name.ts';
 import { isShellAssignment, unknownValueMarker } from './shell-expansion.ts';
 
-/** Maps each program that runs the rest of its line to its options that take a value. */
-const wrappers = new Map(
+interface Wrapper {
+  readonly optionsWithValue?: string;
+  /** The number of words between its options and the command. */
+  readonly operands?: number;
+}
+
+/** These programs run the rest of their line. */
+const wrappers = new Map<string, Wrapper>(
   Object.entries({
-    command: '',
-    env: '-u -C',
-    exec: '-a',
-    flock: '-w -E --timeout',
-    ionice: '-c -n',
-    nice: '-n',
-    nohup: '',
-    setsid: '',
-    stdbuf: '',
-    sudo: '-u -g',
-    'systemd-cat': '-t -p',
-    'systemd-run': '-u -p --unit --on-active --on-boot',
-    time: '',
-    timeout: '-k -s',
+    chronic: {},
+    chrt: { operands: 1 },
+    command: {},
+    env: { optionsWithValue: '-u -C' },
+    exec: { optionsWithValue: '-a' },
+    flock: { optionsWithValue: '-w -E --timeout', operands: 1 },
+    ionice: { optionsWithValue: '-c -n' },
+    ip: { operands: 3 },
+    nice: { optionsWithValue: '-n' },
+    nohup: {},
+    numactl: { optionsWithValue: '-i -m -p -C -N' },
+    prlimit: {},
+    setsid: {},
+    stdbuf: {},
+    sudo: { optionsWithValue: '-u -g' },
+    'systemd-cat': { optionsWithValue: '-t -p' },
+    'systemd-inhibit': { optionsWithValue: '--what --who --why --mode' },
+    'systemd-run': { optionsWithValue: '-u -p --unit --on-active --on-boot' },
+    taskset: { operands: 1 },
+    time: {},
+    timeout: { optionsWithValue: '-k -s', operands: 1 },
   }),
 );
 
 /** Removes `sudo`, `timeout 60` and the like from the start of a command. */
 export function stripWrapperCommands(argv: readonly string[]): readonly string[] {
   const name = basename(argv[0] ?? '');
-  const withValue = wrappers.get(name)?.split(' ');
-  if (withValue === undefined) return argv;
+  const wrapper = wrappers.get(name);
+  if (wrapper === undefined) return argv;
   if (name === 'command' && argv[1] === '-v') return [];
+  // Only `ip netns exec NAME` and `ip vrf exec NAME` run a command.
+  if (name === 'ip' && argv[2] !== 'exec') return argv;
 
+  const withValue = wrapper.optionsWithValue?.split(' ') ?? [];
   let index = 1;
   for (let word = argv[index]; word && (word.startsWith('-') || isShellAssignment(word)); word = argv[index])
     index += withValue.includes(word) ? 2 : 1;
-  const rest = argv.slice(['timeout', 'flock'].includes(name) ? index + 1 : index);
+  const rest = argv.slice(index + (wrapper.operands ?? 0));
   return rest[0] === '-c' ? ['sh', ...rest] : stripWrapperCommands(rest);
 }
 

@@ -7,6 +7,10 @@ import {
 
 test.each([
   ['sudo -u root timeout 60 systemctl start pacemaker', ['pacemaker.service']],
+  ['ip vrf exec ring pcs cluster start', ['corosync.service', 'pacemaker.service']],
+  ['ip link set eth0 systemctl start corosync', []],
+  ['taskset -c 0,1 chrt -r 99 systemctl start corosync', ['corosync.service']],
+  ['numactl -N 0 systemd-inhibit --why boot systemctl start corosync', ['corosync.service']],
   ['systemctl enable --now corosync', ['corosync.service']],
   ['systemctl enable corosync', []],
   ['pcs cluster start n1', ['corosync.service', 'pacemaker.service']],
