@@ -40,7 +40,9 @@ export async function findRecentDependencies(
   systemd: Systemd,
 ): Promise<RecentDependency[]> {
   const readUnit = createCachedUnitReader(systemd);
-  const started = await findReachableUnits([unit.id], readUnit, listUnitsStartedWith);
+  // The unit may come up at any moment, and a request for it still starts all that it pulls in.
+  const pulledIn = listUnitsStartedWith({ ...unit, activeState: 'inactive' });
+  const started = await findReachableUnits([unit.id, ...pulledIn], readUnit, listUnitsStartedWith);
   const dependencies = [...started].filter(name => name !== unit.id);
   const hasYetToStart = (other: UnitFacts): boolean =>
     hasQueuedStartJob(other) || (!isUp(other) && other.conditionAt <= since);

@@ -13,7 +13,6 @@ import {
   hasQueuedStartJob,
   isAutoRestartPending,
   isInactive,
-  listUnitsThatStart,
   SystemdError,
   type FinishedJob,
   type JobRequestResult,
@@ -24,18 +23,15 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
-import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { startsInItsTurn } from '../gate/parking/parked-prerequisite.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { findClusterServiceNeededBy, listOmittableServices, requestUnitStartWithout } from '../gate/partial-start.ts';
-import { listConflictingUnits } from '../gate/stops/conflicting-unit.ts';
 import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
 import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
-import { isUpOrStarting, mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
-import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
-import { findBeginOfStart, findRecentDependencies, type RecentDependency } from '../services/recent-oneshots.ts';
+import { mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -43,9 +39,10 @@ import {
   inferJobEnd,
   waitUntilUnitHasNoJob,
 } from '../services/start-job.ts';
+import { findOneshotsToOmit, mayHaveStartedTooEarly, type PrerequisiteRequest } from './omitted-oneshots.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
-interface PrerequisiteHandle {
+interface PrerequisiteHandle extends PrerequisiteRequest {
   /** Records why the start of the prerequisite's unit has failed, so that the prerequisite's status shows it. */
   readonly note: (text: string) => void;
   /**
@@ -53,16 +50,11 @@ interface PrerequisiteHandle {
    * could only delay the cluster.
    */
   readonly isAwaited: () => boolean;
-  readonly isRequired: boolean;
-  /** True if only services after pacemaker require the prerequisite. */
-  readonly isDeferred: boolean;
-  /** True if the prerequisite has had to wait for one in its `after`. */
-  readonly hasWaited: boolean;
   /** Aborts when the prerequisite is no longer watched. */
   readonly signal: AbortSignal;
 }
 
-export type StartHandle = Omit<PrerequisiteHandle, 'isAwaited'> & { readonly isRetry?: true };
+export type StartHandle = Omit<PrerequisiteHandle, 'isAwaited'>;
 
 /** It is undefined if no job was created for any other reason. */
 type StartResult = SystemdJob | 'would-start' | 'left-to-resource' | undefined;
@@ -304,40 +296,6 @@ async function startUnit(
   };
   request.job.ended.then(noteEnd, logError);
   return request.job;
-}
-
-/** A dependency of the job may have run too early, as a scan before its SAN. Only a new request repeats it. */
-function mayHaveStartedTooEarly(context: RunContext, { isRequired, hasWaited, isRetry }: StartHandle): boolean {
-  return isRequired && (hasWaited || isRetry === true || wasRestartedBySystemd(context));
-}
-
-/** A second run may fail and cost another unit its start. That is worth the risk only if the cluster stays down otherwise, or is up. */
-function mayRepeatSharedOneshots(context: RunContext, facts: UnitFacts, prerequisite: StartHandle): boolean {
-  if (!mayHaveStartedTooEarly(context, prerequisite)) return false;
-  if (!prerequisite.isRetry && !hasStartEndedOrOutlastedRun(context, facts)) return false;
-  return !prerequisite.isDeferred || getClusterStackState(context) === 'running';
-}
-
-/** A start that is merely slow does not show that a oneshot has run too early. */
-function hasStartEndedOrOutlastedRun(context: RunContext, facts: UnitFacts): boolean {
-  return facts.conditionAt > 0 && (facts.job === undefined || wasRestartedBySystemd(context));
-}
-
-/** The first request also leaves out the finished oneshots that another prerequisite awaits or pulls in. */
-async function findOneshotsToOmit(context: RunContext, facts: UnitFacts, prerequisite: StartHandle): Promise<string[]> {
-  const { systemd } = context.ports;
-  const awaited = prerequisite.isRetry ? [] : [...(await readAwaitedUnitIds(context))];
-  const others = awaited.filter(unit => unit !== facts.id);
-  const sparesShared = !mayRepeatSharedOneshots(context, facts, prerequisite);
-
-  const isOmitted = ({ oneshot, isShared }: RecentDependency): boolean =>
-    (isShared && sparesShared) || [oneshot.id, ...listUnitsThatStart(oneshot)].some(unit => others.includes(unit));
-  const recent = await findRecentDependencies(facts, await findBeginOfStart(context, context.beganAt), systemd);
-  const finished = recent.filter(isOmitted).map(({ oneshot }) => oneshot.name);
-  if (finished.length === 0) return [];
-  // systemd settles a conflict only for a request with all dependencies.
-  const conflicting = await systemd.list(listConflictingUnits(facts));
-  return conflicting.some(isUpOrStarting) ? [] : finished;
 }
 
 async function waitIfBootHasRefused(

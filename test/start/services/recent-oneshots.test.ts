@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { findRecentDependencies } from '../../../src/start/services/recent-oneshots.ts';
 import { catchUpUnit, musterRunFolder } from '../../../src/system/muster-units.ts';
 import { node, type CliNode, type NodeOptions } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
@@ -47,6 +48,16 @@ test('a retry spares the oneshot of a corosync that has been stopped', async () 
   machine.world.systemd.watch(shop, noteRuns, new AbortController().signal);
   await machine.run('up');
   expect(runsAtRequests[0]).toBe(1);
+});
+
+test('a unit that has just come up still has the oneshots that a request would repeat', async () => {
+  const [machine] = await nodeWith('', { units: [{ name: shop, ...needsRoute }] });
+  const { systemd, host } = machine.world;
+  systemd.administrator.start(shop);
+  await host.clock.advance(1000);
+  const finding = systemd.unit(shop).then(unit => findRecentDependencies(unit, 0, systemd));
+  await host.clock.advance(1000);
+  expect((await finding).map(({ oneshot }) => oneshot.id)).toEqual([route]);
 });
 
 describe('a unit that requires a oneshot', () => {

@@ -53,6 +53,41 @@ function sharesOneshot(title: string, fields: string, start: string): Life {
   };
 }
 
+const nextRunWaits = withMuster(
+  until('[ "$(systemctl show -P NRestarts muster)" -ge 1 ] && systemctl show -P StatusText muster | grep -q ^waiting'),
+);
+
+function outlastsRun(title: string, config: string, units: Record<string, string>): Life {
+  return {
+    ...onDummies,
+    title,
+    config,
+    site: { 'store.service': oneshot({ unit: wantsRoute, start: waitsForGo }), ...units },
+    events: [
+      {
+        title: 'repeats no shared oneshot',
+        steps: ['rm /srv/san', boot, nextRunWaits, 'touch /run/go /srv/san'],
+        wanted: 'up',
+        checks: [startsOnce('route.service')],
+      },
+    ],
+  };
+}
+
+const slowUnits = [
+  outlastsRun('a slow unit at the deadline, whose oneshot corosync requires', `${startsStore()}deadline: 10s\n`, {
+    'route.service': runsOnlyOnce,
+  }),
+  outlastsRun(
+    'a slow unit at the timeout of another prerequisite',
+    startsStore().replace('/srv/san', '/srv/san, timeout: 5s'),
+    {
+      'route.service': runsOnlyOnce.replaceAll('corosync', 'app'),
+      'app.service': oneshot({ unit: [...needs('route.service'), 'After=pacemaker.service'] }),
+    },
+  ),
+];
+
 const lock = oneshot({ unit: [...needs('corosync.service'), 'Before=pacemaker.service'], start: 'sleep 1' });
 const lockComesFirst: Check = muster => startInOrder('corosync', 'lock', 'pacemaker')(muster, muster);
 
@@ -112,6 +147,14 @@ const sharedScans = [
   runsTooEarly(
     'such a scan whose unit waits for the LUN',
     shareScanWith(oneshot({ unit: needs('scan.service'), start: until('[ -e /run/lun ]') })),
+    'deadline: 20s\n',
+  ),
+  runsTooEarly(
+    'such a scan whose unit is queued behind one that waits for the LUN',
+    {
+      ...shareScanWith(oneshot({ unit: needs('lun.service') })),
+      'lun.service': oneshot({ unit: needs('scan.service'), start: until('[ -e /run/lun ]'), install: '' }),
+    },
     'deadline: 20s\n',
   ),
   runsTooEarly(
@@ -191,6 +234,7 @@ compareBesideEnable([
   waitsForSan,
   retriedForLaterService,
   ...sharedScans,
+  ...slowUnits,
   failedScan,
   droppedUnits,
   startsAlready,
