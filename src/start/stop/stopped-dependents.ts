@@ -58,10 +58,11 @@ export async function parkUnitsBeforePacemaker(
   return early;
 }
 
-/** The services up to pacemaker run these again in time. */
-async function findOneshotsOfStoppedServices({ services }: Config, ports: Ports): Promise<string[]> {
-  const later = listServicesAfterDaemons(services);
-  const states = await ports.systemd.list(services.filter(service => !later.includes(service)).map(({ unit }) => unit));
+/** The services before pacemaker run these again in time. */
+async function findOneshotsOfStoppedServices(config: Config, ports: Ports): Promise<string[]> {
+  const later = listServicesAfterDaemons(config.services);
+  const earlier = config.services.filter(service => !later.includes(service)).map(({ unit }) => unit);
+  const states = await ports.systemd.list(earlier.filter(unit => unit !== getResourceManagerUnit(config)));
   const stopped = states.filter(state => !isUp(state)).map(({ name }) => name);
   return (await findOneshotsPulledIn(stopped, ports)).map(({ id }) => id);
 }

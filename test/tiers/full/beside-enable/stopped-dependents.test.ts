@@ -73,17 +73,18 @@ const wantsResourceBeforePacemaker: Life = {
   site: { 'store.service': storeUnit('After=corosync.service'), 'app.service': needsStore('Before=pacemaker.service') },
 };
 
+const usesOneshot = (install?: string): string =>
+  oneshot({
+    unit: ['Requires=store.service prep.service', 'After=store.service prep.service', 'Before=pacemaker.service'],
+    start: 'test -e /run/prepared',
+    stop: 'rm /run/prepared',
+    ...(install !== undefined && { install }),
+  });
+
 const needsOneshot: Life = {
   ...beforePacemaker,
   title: 'a unit whose stop undoes its oneshot',
-  site: {
-    'store.service': storeUnit('After=corosync.service'),
-    'app.service': oneshot({
-      unit: ['Requires=store.service prep.service', 'After=store.service prep.service', 'Before=pacemaker.service'],
-      start: 'test -e /run/prepared',
-      stop: 'rm /run/prepared',
-    }),
-  },
+  site: { 'store.service': storeUnit('After=corosync.service'), 'app.service': usesOneshot() },
   files: unitFiles({ 'prep.service': '[Service]\nType=oneshot\nExecStart=/bin/touch /run/prepared\n' }),
   events: [
     {
@@ -93,6 +94,22 @@ const needsOneshot: Life = {
       checks: [hasState('app.service', 'active')],
     },
   ],
+};
+
+const requiredByPacemaker: Life = {
+  ...needsOneshot,
+  title: 'such a unit that pacemaker requires',
+  site: {
+    'store.service': storeUnit('After=corosync.service'),
+    'app.service': usesOneshot('RequiredBy=pacemaker.service'),
+  },
+};
+
+const requiredByCorosync: Life = {
+  ...needsOneshot,
+  title: 'such a unit that corosync requires',
+  config: `version: 1\nservices: [${store}, corosync, pacemaker]\n`,
+  site: { 'store.service': storeUnit(), 'app.service': usesOneshot('RequiredBy=corosync.service') },
 };
 
 const prepares = ['Wants=prep.service', 'After=prep.service'];
@@ -185,6 +202,8 @@ const usesLockManager: Life = {
 compareBesideEnable([
   beforePacemaker,
   needsOneshot,
+  requiredByPacemaker,
+  requiredByCorosync,
   oneshotOfService,
   followsLateUnit,
   chain,
