@@ -22,7 +22,7 @@ import { isInactive, isInactiveWithoutJob, type UnitState } from '../../system/s
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess, LockResult } from './process.ts';
 import { disableCtrlZ } from './suspend.ts';
-import { answerHeartbeatRequests, TypedRunWatch } from './typed-run-heartbeat.ts';
+import { answerHeartbeatRequests, readProcessStart, TypedRunWatch } from './typed-run-heartbeat.ts';
 
 export type LockContext = Pick<
   CommandContext,
@@ -34,6 +34,7 @@ const holderSchema = z.object({
   trigger: z.string(),
   since: z.string(),
   verb: z.optional(z.string()),
+  processStart: z.optional(z.number()),
   heartbeats: z.optional(z.number()),
 });
 
@@ -136,7 +137,7 @@ export async function acquireRunLockForUp(
       await context.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
     }
-    holderWatch.check(other);
+    await holderWatch.check(other);
     await ports.clock.sleep(retryIntervalMs, new AbortController().signal);
   }
 }
@@ -148,9 +149,11 @@ async function tryRunLock(
   const { pid, trigger } = system.identity();
   const since = host.clock.wallTime().toISOString();
   // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
-  const describe = (heartbeats?: number): string => JSON.stringify({ pid, verb, trigger, since, heartbeats });
-  if (trigger === 'boot') return tryLockFile(system, `${runtime}/lock`, describe());
+  const holder = { pid, verb, trigger, since };
+  if (trigger === 'boot') return tryLockFile(system, `${runtime}/lock`, JSON.stringify(holder));
 
+  const processStart = await readProcessStart('self', host.files);
+  const describe = (heartbeats: number): string => JSON.stringify({ ...holder, processStart, heartbeats });
   const lock = await tryLockFile(system, `${runtime}/lock`, describe(0));
   if (!lock.acquired) return lock;
   const stopAnswering = answerHeartbeatRequests(count => lock.update(describe(count)), system);

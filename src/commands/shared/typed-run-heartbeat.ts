@@ -5,6 +5,8 @@
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { musterRunFolder } from '../../system/muster-units.ts';
+import type { FileSystemPort } from '../../system/ports.ts';
+import { parseProcessStat } from '../../system/process-stat.ts';
 import type { CommandContext } from './command-context.ts';
 import type { HostSystemAccess } from './process.ts';
 
@@ -23,13 +25,20 @@ export function answerHeartbeatRequests(write: (count: number) => void, system: 
   return system.onHeartbeatRequest(() => void answer());
 }
 
+/** A number alone may name another process here, as that of a run in a pid namespace does. The start time tells them apart. */
+export async function readProcessStart(pid: number | 'self', files: FileSystemPort): Promise<Milliseconds | undefined> {
+  const stat = await files.read(`/proc/${pid}/stat`).catch(logError);
+  return stat === undefined ? undefined : parseProcessStat(stat).startedAt;
+}
+
 interface LockHolder {
   readonly holder: string;
   readonly pid?: number;
+  readonly processStart?: Milliseconds | undefined;
   readonly heartbeats?: number | undefined;
 }
 
-/** Kills the holder of the lock once its heartbeats have stopped. A version without heartbeats is left alone. */
+/** Kills the holder of the lock once its heartbeats have stopped. A version without heartbeats is left alone, and so is a run whose process muster cannot find. */
 export class TypedRunWatch {
   readonly #context: Pick<CommandContext, 'system' | 'notice'>;
   readonly #intervalMs: Milliseconds;
@@ -47,17 +56,19 @@ export class TypedRunWatch {
   }
 
   /** Call this once in each interval. */
-  check(run: LockHolder | undefined): void {
+  async check(run: LockHolder | undefined): Promise<void> {
     if (run?.pid === undefined) return;
-    const { pid, heartbeats } = run;
-    if (heartbeats !== undefined) this.#context.system.requestHeartbeat(pid);
-    const isSilent = heartbeats !== undefined && pid === this.#last?.pid && heartbeats === this.#last.heartbeats;
+    const { system } = this.#context;
+    const { pid, heartbeats, processStart } = run;
+    const canAnswer = heartbeats !== undefined && processStart === (await readProcessStart(pid, system.host.files));
+    if (canAnswer) system.requestHeartbeat(pid);
+    const isSilent = canAnswer && pid === this.#last?.pid && heartbeats === this.#last.heartbeats;
     const wasKilled = this.#silentFor >= silenceLimitMs;
     this.#last = run;
     this.#silentFor = isSilent ? this.#silentFor + this.#intervalMs : 0;
     if (wasKilled || this.#silentFor < silenceLimitMs) return;
 
     this.#context.notice('hung-run-killed', run);
-    this.#context.system.kill(pid);
+    system.kill(pid);
   }
 }

@@ -6,8 +6,9 @@ import { bootId, node } from '../support/node.ts';
 const file = 'version: 1\nprerequisites: { san: { path: /srv/san } }\n';
 const free: LockResult = { acquired: true, update: () => undefined, release: () => undefined };
 
-function heldBy(pid: number, heartbeats: number | undefined): LockResult {
-  const holder = JSON.stringify({ pid, verb: 'up', trigger: 'manual', since: '2025-01-01T00:00:00Z', heartbeats });
+function heldBy(pid: number, heartbeats: number | undefined, processStart?: number): LockResult {
+  const since = '2025-01-01T00:00:00Z';
+  const holder = JSON.stringify({ pid, verb: 'up', trigger: 'manual', since, processStart, heartbeats });
   return { acquired: false, holder };
 }
 
@@ -54,6 +55,24 @@ test.each<[string, (requests: number) => number | undefined, number[]]>([
   });
   const { code, err } = await testNode.run('up');
   expect([code, killed, err.includes('hung-run-killed')]).toEqual([0, expected, expected.length > 0]);
+});
+
+test.each([
+  ['the silent run', 500, true],
+  ['another process', 7, false],
+])('whether muster.service sends signals if the number in the lock is that of %s', async (_, ticks, doesSend) => {
+  const signals = new Set<string>();
+  const testNode: ReturnType<typeof node> = node({
+    system: {
+      identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 412, version: '0.1.0' }),
+      kill: () => void signals.add('kill'),
+      requestHeartbeat: () => void signals.add('request'),
+      lock: () => Promise.resolve(testNode.world.host.clock.now() > 600_000 ? free : heldBy(77, 0, 5000)),
+    },
+  });
+  testNode.world.host.files.put('/proc/77/stat', { text: `77 (muster) S ${'0 '.repeat(18)}${ticks} 0` });
+  await testNode.run('up');
+  expect([...signals]).toEqual(doesSend ? ['request', 'kill'] : []);
 });
 
 test.each<[string, (now: number) => LockResult, boolean]>([

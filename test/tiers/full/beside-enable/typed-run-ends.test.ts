@@ -14,6 +14,11 @@ import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.t
 import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const typeMusterUp = 'setsid muster up </dev/null >/run/typed.log 2>&1 & echo $! >/run/typed.pid';
+/** In its own namespace, the run gets the number that a unit has on the node. That unit ends at muster's first signal. */
+const typeMusterUpInNamespace = `systemd-run --unit=bystander -p Type=notify -p NotifyAccess=all \\
+  sh -c 'trap exit URG; systemd-notify --ready; while sleep 0.1; do :; done'
+choose="unshare --mount-proc sysctl kernel.ns_last_pid=$(($(systemctl show -P MainPID bystander) - 1))"
+setsid unshare --pid --fork sh -ec "$choose; muster up; true" </dev/null >/dev/null 2>&1 &`;
 const signalTypedRun = (name: string): string => `kill -s ${name} "$(cat /run/typed.pid)"`;
 
 compareBesideEnable([
@@ -45,6 +50,20 @@ compareBesideEnable([
           sanReturns,
           waitFor('pacemaker.service'),
           withMuster(waitFor('muster.service')),
+        ],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+      {
+        title: 'it runs in a pid namespace, and no other process gets its signals',
+        steps: [
+          ...bootWithoutSan,
+          withMuster(typeMusterUpInNamespace),
+          withMuster(until('systemctl show -P StatusText muster | grep -q "another run"')),
+          sanReturns,
+          waitFor('pacemaker.service'),
+          withMuster(waitFor('muster.service')),
+          withMuster('systemctl is-active bystander'),
         ],
         wanted: 'up',
         checks: [endsReady],
