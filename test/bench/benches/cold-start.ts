@@ -26,6 +26,8 @@ export const coldStart: Bench = {
     await installMuster(node, false);
     await node.boot();
     await node.waitForBoot();
+    // pcsd takes seconds to create its key at its first start, which would count against the first contestant.
+    await node.systemctl('start', 'pcsd');
     const measure = async (script: string) => {
       await stopStack(node);
       const run = await runOn(node, 'bash', '-c', script);
