@@ -13,27 +13,24 @@ interface Wrapper {
 /** These programs run the rest of their line. */
 const wrappers = new Map<string, Wrapper>(
   Object.entries({
-    chronic: {},
     chrt: { operands: 1 },
     command: {},
     env: { optionsWithValue: '-u -C' },
     exec: { optionsWithValue: '-a' },
     flock: { optionsWithValue: '-w -E --timeout', operands: 1 },
-    ionice: { optionsWithValue: '-c -n' },
+    ionice: { optionsWithValue: '-c -n --class --classdata' },
     ip: { operands: 3 },
-    nice: { optionsWithValue: '-n' },
+    nice: { optionsWithValue: '-n --adjustment' },
     nohup: {},
-    numactl: { optionsWithValue: '-i -m -p -C -N' },
-    prlimit: {},
     setsid: {},
     stdbuf: {},
-    sudo: { optionsWithValue: '-u -g' },
+    sudo: { optionsWithValue: '-u -g --user --group' },
     'systemd-cat': { optionsWithValue: '-t -p' },
     'systemd-inhibit': { optionsWithValue: '--what --who --why --mode' },
     'systemd-run': { optionsWithValue: '-u -p --unit --on-active --on-boot' },
     taskset: { operands: 1 },
     time: {},
-    timeout: { optionsWithValue: '-k -s', operands: 1 },
+    timeout: { optionsWithValue: '-k -s --kill-after --signal', operands: 1 },
   }),
 );
 

@@ -10,7 +10,10 @@ test.each([
   ['ip vrf exec ring pcs cluster start', ['corosync.service', 'pacemaker.service']],
   ['ip link set eth0 systemctl start corosync', []],
   ['taskset -c 0,1 chrt -r 99 systemctl start corosync', ['corosync.service']],
-  ['numactl -N 0 systemd-inhibit --why boot systemctl start corosync', ['corosync.service']],
+  [
+    'sudo --user root timeout --signal KILL 5 systemd-inhibit --why boot systemctl start corosync',
+    ['corosync.service'],
+  ],
   ['systemctl enable --now corosync', ['corosync.service']],
   ['systemctl enable corosync', []],
   ['pcs cluster start n1', ['corosync.service', 'pacemaker.service']],
@@ -23,6 +26,11 @@ test.each([
   ['nc -z nas 2049', true],
   ['nc nas 2049', false],
   ['mount /srv', false],
+  ['nice --adjustment 5 sleep 1', true],
+  ['prlimit --pid=812 --memlock=unlimited', false],
+  ['chrt -r -p 99 812', false],
+  ['taskset -pc 0 812', false],
+  ['ip link set eth0 up', false],
 ])('`%s` only waits, tests or logs: %s', (line, expected) => {
-  expect(isWaitTestOrLogCommand(line.split(' '))).toBe(expected);
+  expect(isWaitTestOrLogCommand(stripWrapperCommands(line.split(' ')))).toBe(expected);
 });
