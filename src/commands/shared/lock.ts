@@ -118,9 +118,9 @@ export async function acquireRunLockForUp(
   let waited = false;
   using waiting = createAbortScope();
   const holderWatch = new TypedRunWatch(context, retryIntervalMs);
-  // Without heartbeats, the fallback steps in if the holder of the lock cannot die.
+  // Without heartbeats, the fallback steps in if muster cannot end a silent holder of the lock.
   const writeHeartbeat = (status: HeartbeatStatus): void => {
-    if (!holderWatch.hasSurvivedKill) context.system.writeHeartbeat(status);
+    if (!holderWatch.hasGivenUp) context.system.writeHeartbeat(status);
   };
   for (let failures = 0; ;) {
     const lock = await tryRunLock(context, 'up').catch((error: unknown) => {

@@ -38,7 +38,7 @@ interface LockHolder {
   readonly heartbeats?: number | undefined;
 }
 
-/** Kills the holder of the lock once its heartbeats have stopped. A version without heartbeats is left alone, and so is a run whose process muster cannot find. */
+/** Kills the holder of the lock once its heartbeats have stopped. A version without heartbeats is left alone. */
 export class TypedRunWatch {
   readonly #context: Pick<CommandContext, 'system' | 'notice'>;
   readonly #intervalMs: Milliseconds;
@@ -51,7 +51,8 @@ export class TypedRunWatch {
     this.#intervalMs = intervalMs;
   }
 
-  get hasSurvivedKill(): boolean {
+  /** True if the run has survived the kill, or no signal can reach it. */
+  get hasGivenUp(): boolean {
     return this.#silentFor > silenceLimitMs;
   }
 
@@ -60,13 +61,13 @@ export class TypedRunWatch {
     if (run?.pid === undefined) return;
     const { system } = this.#context;
     const { pid, heartbeats, processStart } = run;
-    const canAnswer = heartbeats !== undefined && processStart === (await readProcessStart(pid, system.host.files));
-    if (canAnswer) system.requestHeartbeat(pid);
-    const isSilent = canAnswer && pid === this.#last?.pid && heartbeats === this.#last.heartbeats;
+    const isReachable = processStart === undefined || processStart === (await readProcessStart(pid, system.host.files));
+    if (heartbeats !== undefined && isReachable) system.requestHeartbeat(pid);
+    const isSilent = heartbeats !== undefined && pid === this.#last?.pid && heartbeats === this.#last.heartbeats;
     const wasKilled = this.#silentFor >= silenceLimitMs;
     this.#last = run;
     this.#silentFor = isSilent ? this.#silentFor + this.#intervalMs : 0;
-    if (wasKilled || this.#silentFor < silenceLimitMs) return;
+    if (!isReachable || wasKilled || this.#silentFor < silenceLimitMs) return;
 
     this.#context.notice('hung-run-killed', run);
     system.kill(pid);

@@ -62,17 +62,24 @@ test.each([
   ['another process', 7, false],
 ])('whether muster.service sends signals if the number in the lock is that of %s', async (_, ticks, doesSend) => {
   const signals = new Set<string>();
+  let lastHeartbeatAt = 0;
   const testNode: ReturnType<typeof node> = node({
     system: {
       identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 412, version: '0.1.0' }),
       kill: () => void signals.add('kill'),
       requestHeartbeat: () => void signals.add('request'),
+      writeHeartbeat: () => {
+        const now = testNode.world.host.clock.now();
+        if (now < 600_000) lastHeartbeatAt = now;
+      },
       lock: () => Promise.resolve(testNode.world.host.clock.now() > 600_000 ? free : heldBy(77, 0, 5000)),
     },
   });
   testNode.world.host.files.put('/proc/77/stat', { text: `77 (muster) S ${'0 '.repeat(18)}${ticks} 0` });
   await testNode.run('up');
   expect([...signals]).toEqual(doesSend ? ['request', 'kill'] : []);
+  // Either way the lock stays taken, so the fallback has to step in.
+  expect(lastHeartbeatAt).toBeLessThan(200_000);
 });
 
 test.each<[string, (now: number) => LockResult, boolean]>([
