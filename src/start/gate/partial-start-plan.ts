@@ -12,7 +12,7 @@ import {
   listPulledInUnits,
   sortByStartOrder,
 } from '../../system/systemd/unit-graph.ts';
-import { listUnitsStartedWith } from './stops/stop-markers.ts';
+import { listUnitsStartedByRequestFor, listUnitsStartedWith } from './stops/stop-markers.ts';
 
 export interface PlannedRequest {
   readonly unit: UnitFacts;
@@ -41,8 +41,8 @@ export async function planPartialStart(
   };
   const isKept = (name: string): boolean => !omitted.includes(name);
   const listNext = (unit: UnitFacts): string[] => {
-    const isRequestedAlready = unit.id !== root.id && hasQueuedStartJob(unit);
-    return isRequestedAlready ? [] : listUnitsStartedWith(unit).filter(isKept);
+    if (unit.id === root.id) return listUnitsStartedByRequestFor(unit).filter(isKept);
+    return hasQueuedStartJob(unit) ? [] : listUnitsStartedWith(unit).filter(isKept);
   };
   const down = await readDown(await findReachableUnits([root.id], readUnit, listNext));
 
@@ -51,8 +51,10 @@ export async function planPartialStart(
     [...listUnitsThatStart(unit), ...unit.before].filter(name => down.some(({ id }) => id === name)),
   );
   const isIndependent = (name: string): boolean => isKept(name) && !affected.has(name);
+  // A start that is under way may end before the request, which would then run a oneshot twice.
+  const isRootStarting = hasQueuedStartJob(root) && root.activeState === 'activating';
   const planRequest = (unit: UnitFacts): PlannedRequest => {
-    if (unit === root) return { unit, mode: 'alone' };
+    if (unit === root && !isRootStarting) return { unit, mode: 'alone' };
     if (hasQueuedStartJob(unit)) return { unit, mode: 'follow' };
     // The sequence comes after a wait. By then a oneshot may have finished, or somebody may have stopped a dependency.
     const isPlain = !affected.has(unit.id) || listUnitsStartedWith(unit).length === 0;

@@ -14,10 +14,12 @@ import { isGateShut, usesOtherFile, type RunContext } from '../context/run-conte
 import { findOneshotsPulledIn, runWithOneshotsFlagged } from '../gate/parking/finished-oneshots.ts';
 import { findFinishedOneshots } from '../gate/parking/unit-results.ts';
 import { findLastStartByHand } from '../gate/stops/last-start.ts';
-import { listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
+import { listUnitsStartedByRequestFor, listUnitsStartedWith } from '../gate/stops/stop-markers.ts';
 
 export interface RecentDependency {
   readonly oneshot: UnitFacts;
+  /** False if units only want the oneshot. */
+  readonly isRequired: boolean;
   /** True if a unit that has yet to start requires the oneshot too. That unit stays down if a second run fails. */
   readonly isShared: boolean;
 }
@@ -40,18 +42,16 @@ export async function findRecentDependencies(
   systemd: Systemd,
 ): Promise<RecentDependency[]> {
   const readUnit = createCachedUnitReader(systemd);
-  // The unit may come up at any moment, and a request for it still starts all that it pulls in.
-  const pulledIn = listUnitsStartedWith({ ...unit, activeState: 'inactive' });
-  const started = await findReachableUnits([unit.id, ...pulledIn], readUnit, listUnitsStartedWith);
+  const roots = [unit.id, ...listUnitsStartedByRequestFor(unit)];
+  const started = await findReachableUnits(roots, readUnit, listUnitsStartedWith);
   const dependencies = [...started].filter(name => name !== unit.id);
   const hasYetToStart = (other: UnitFacts): boolean =>
     hasQueuedStartJob(other) || (!isUp(other) && other.conditionAt <= since);
   const recent: RecentDependency[] = [];
   for (const oneshot of await findRecentOneshots(dependencies, since, isUp, systemd)) {
-    const others = [...oneshot.requiredBy, ...oneshot.boundBy].filter(
-      name => !started.has(name) && !isMusterUnit(name),
-    );
-    recent.push({ oneshot, isShared: (await Promise.all(others.map(readUnit))).some(hasYetToStart) });
+    const requirers = [...oneshot.requiredBy, ...oneshot.boundBy].filter(name => !isMusterUnit(name));
+    const others = await Promise.all(requirers.filter(name => !started.has(name)).map(readUnit));
+    recent.push({ oneshot, isRequired: requirers.length > 0, isShared: others.some(hasYetToStart) });
   }
   return recent;
 }

@@ -2,14 +2,12 @@
  * The request for the unit of a prerequisite runs its finished oneshots again. That helps if one has run too early, as a
  * scan before its SAN. But a second run may fail, and then costs each unit that requires the oneshot its start.
  */
-import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
-import { isUp, listUnitsThatStart, type Systemd, type UnitFacts } from '../../system/systemd/systemd.ts';
-import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
+import { hasQueuedStartJob, isUp, listUnitsThatStart, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { listConflictingUnits } from '../gate/stops/conflicting-unit.ts';
 import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
-import { findBeginOfStart, findRecentDependencies } from '../services/recent-oneshots.ts';
+import { findBeginOfStart, findRecentDependencies, type RecentDependency } from '../services/recent-oneshots.ts';
 
 export interface PrerequisiteRequest {
   readonly isRequired: boolean;
@@ -36,37 +34,27 @@ export async function findOneshotsToOmit(
   const others = awaited.filter(id => id !== unit.id);
   const recent = await findRecentDependencies(unit, await findBeginOfStart(context, context.beganAt), systemd);
 
-  const omitted: string[] = [];
-  for (const { oneshot, isShared } of recent) {
-    const isOfOther = [oneshot.id, ...listUnitsThatStart(oneshot)].some(id => others.includes(id));
-    if (isOfOther || (isShared && !(await mayRepeatSharedOneshot(context, oneshot, unit, request))))
-      omitted.push(oneshot.name);
-  }
+  const isOfOther = ({ oneshot }: RecentDependency): boolean =>
+    [oneshot.id, ...listUnitsThatStart(oneshot)].some(id => others.includes(id));
+  const omitted = recent.filter(dependency => isOfOther(dependency) || !mayRepeat(context, dependency, unit, request));
   if (omitted.length === 0) return [];
   // systemd settles a conflict only for a request with all dependencies.
   const conflicting = await systemd.list(listConflictingUnits(unit));
-  return conflicting.some(isUpOrStarting) ? [] : omitted;
+  return conflicting.some(isUpOrStarting) ? [] : omitted.map(({ oneshot }) => oneshot.name);
 }
 
-/** A second run is worth its risk only if the cluster stays down otherwise, or is up. */
-async function mayRepeatSharedOneshot(
+function mayRepeat(
   context: RunContext,
-  oneshot: UnitFacts,
+  { isShared, isRequired }: RecentDependency,
   unit: UnitFacts,
   request: PrerequisiteRequest,
-): Promise<boolean> {
-  if (isUp(unit) || !mayHaveStartedTooEarly(context, request)) return false;
-  if (request.isDeferred && getClusterStackState(context) !== 'running') return false;
-  if (request.isRetry) return true;
-  if (unit.job === undefined) return unit.conditionAt > 0;
+): boolean {
+  // A unit that still has its job may be merely slow, so muster risks no start for it.
+  if (hasQueuedStartJob(unit) || isUp(unit)) return !isRequired;
+  if (!isShared) return true;
 
-  // The start may be merely slow, so muster gives it a whole deadline and never risks a daemon for it.
-  const triedMs = context.identity.attempt?.triedMs ?? 0;
-  return triedMs >= context.configuredDeadline && !(await isRequiredByDaemon(oneshot, context.ports.systemd));
-}
-
-async function isRequiredByDaemon({ id }: UnitFacts, systemd: Systemd): Promise<boolean> {
-  const listRequirers = ({ requiredBy, boundBy }: UnitFacts): string[] => [...requiredBy, ...boundBy];
-  const requirers = await findReachableUnits([id], createCachedUnitReader(systemd), listRequirers);
-  return clusterDaemonUnits.some(daemon => requirers.has(daemon));
+  // The risk for other units pays only if the cluster stays down otherwise, or is up.
+  const hasHadItsStart = request.isRetry === true || unit.conditionAt > 0;
+  if (!hasHadItsStart || !mayHaveStartedTooEarly(context, request)) return false;
+  return !request.isDeferred || getClusterStackState(context) === 'running';
 }

@@ -239,7 +239,7 @@ export async function startUnitOnce(
       else if (!(await startsInItsTurn(facts, context))) {
         if (facts.stopWhenUnneeded) await keepNeeded(facts.id, context);
         triedBeforeRequestAt = facts.conditionAt;
-        return await startUnit(context, facts, prerequisite);
+        return await startUnit(context, facts, check, prerequisite);
       }
     } catch (error) {
       if (signal.aborted || error instanceof RunStoppedError) return undefined;
@@ -259,12 +259,15 @@ function isStartPointless(status: ObservationStatus, { dryRun }: RunContext): bo
 async function startUnit(
   context: RunContext,
   facts: UnitFacts,
+  check: UnitToStart['check'],
   prerequisite: StartHandle,
 ): Promise<SystemdJob | undefined> {
   const { note, signal } = prerequisite;
   const { name: unit } = facts;
-  const sendRequest = async (): Promise<JobRequestResult> => {
+  const sendRequest = async (): Promise<JobRequestResult | undefined> => {
     const finished = await findOneshotsToOmit(context, facts, prerequisite);
+    // An earlier job may have ended meanwhile, and the unit must not run twice.
+    if ((await check(signal)).status === 'met') return undefined;
     return requestUnitStartWithout(
       [...listOmittableServices(context.config, facts), ...finished],
       context,
@@ -275,7 +278,7 @@ async function startUnit(
   // A request beside the job of the boot would run the finished oneshots of that start again.
   const followsJob = hasQueuedStartJob(facts) && !mayHaveStartedTooEarly(context, prerequisite);
   let request = followsJob ? { job: await context.ports.systemd.follow(unit) } : await sendRequest();
-  while ('refused' in request) {
+  while (request && 'refused' in request) {
     const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
     if (stoppingUnit !== undefined) {
       note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
@@ -286,6 +289,8 @@ async function startUnit(
     }
     request = await sendRequest();
   }
+
+  if (request === undefined) return undefined;
 
   const noteEnd = (end: FinishedJob) => {
     // Explain a failed start only if the unit is `inactive`. If it is `failed`, the prerequisite's check already

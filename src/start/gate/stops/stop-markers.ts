@@ -206,6 +206,11 @@ export function listUnitsStartedWith(unit: UnitFacts): string[] {
   return isDaemon(unit.name) ? [] : listUnitsRequestedWith(unit);
 }
 
+/** The requested unit may come up at any moment. Unlike a dependency, it then still starts all that it pulls in. */
+export function listUnitsStartedByRequestFor(root: UnitFacts): string[] {
+  return listUnitsStartedWith({ ...root, activeState: 'inactive' });
+}
+
 /** Returns the units whose stop concerns the waiting ones, as far as a stop marker can show a request. */
 export async function findDependencies(waiting: readonly string[], systemd: Systemd): Promise<string[]> {
   const readUnit = createCachedUnitReader(systemd);

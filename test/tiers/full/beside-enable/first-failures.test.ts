@@ -65,7 +65,7 @@ function outlastsRun(title: string, config: string, units: Record<string, string
     site: { 'store.service': oneshot({ unit: wantsRoute, start: waitsForGo }), ...units },
     events: [
       {
-        title: 'repeats no shared oneshot',
+        title: 'repeats no required oneshot',
         steps: ['rm /srv/san', boot, nextRunWaits, 'touch /run/go /srv/san'],
         wanted: 'up',
         checks: [startsOnce('route.service')],
@@ -75,6 +75,11 @@ function outlastsRun(title: string, config: string, units: Record<string, string
 }
 
 const slowUnits = [
+  outlastsRun('a unit that is queued at the deadline, and requires its oneshot', `${startsStore()}deadline: 10s\n`, {
+    'route.service': runsOnlyOnce.replaceAll('corosync', 'store'),
+    'slow.service': oneshot({ start: waitsForGo }),
+    'store.service': oneshot({ unit: [...needs('route.service'), 'After=slow.service'] }),
+  }),
   outlastsRun('a slow unit at the deadline, whose oneshot corosync requires', `${startsStore()}deadline: 10s\n`, {
     'route.service': runsOnlyOnce,
   }),
@@ -115,13 +120,13 @@ const storeFails = (wait: string): Record<string, string> => ({
   'corosync.service.d/site.conf': `[Unit]\n${needs('store.service').join('\n')}\n`,
 });
 
-function runsTooEarly(title: string, units: Record<string, string>, settings = ''): Life {
+function runsTooEarly(title: string, units: Record<string, string>): Life {
   const musterWaitsForSan = withMuster(until('systemctl show -P StatusText muster | grep -q san'));
   const steps = ['rm /srv/san', boot, until('[ -e /run/scanned ]'), musterWaitsForSan, sanReturns];
   return {
     ...onDummies,
     title,
-    config: startsStore(', after: [san]') + settings,
+    config: startsStore(', after: [san]'),
     files: unitFiles(units),
     arrange: 'systemctl enable store',
     // The enabled node would wait for the LUN without end.
@@ -139,24 +144,20 @@ const shareScanWith = (store: string): Record<string, string> => ({
   'app.service': oneshot({ unit: needs('scan.service'), install: '' }),
   'pacemaker.service.d/app.conf': '[Unit]\nWants=app.service\nBefore=app.service\n',
 });
+const waitsForLun = oneshot({ unit: needs('scan.service'), start: until('[ -e /run/lun ]') }).replace(
+  '[Service]',
+  '[Service]\nTimeoutStartSec=8',
+);
 const sharedScans = [
   runsTooEarly(
     'a scan before the SAN that another unit requires too',
     shareScanWith(oneshot({ unit: needs('scan.service'), start: 'test -e /run/lun' })),
   ),
-  runsTooEarly(
-    'such a scan whose unit waits for the LUN',
-    shareScanWith(oneshot({ unit: needs('scan.service'), start: until('[ -e /run/lun ]') })),
-    'deadline: 20s\n',
-  ),
-  runsTooEarly(
-    'such a scan whose unit is queued behind one that waits for the LUN',
-    {
-      ...shareScanWith(oneshot({ unit: needs('lun.service') })),
-      'lun.service': oneshot({ unit: needs('scan.service'), start: until('[ -e /run/lun ]'), install: '' }),
-    },
-    'deadline: 20s\n',
-  ),
+  runsTooEarly('such a scan whose unit times out without the LUN', shareScanWith(waitsForLun)),
+  runsTooEarly('such a scan whose unit is queued behind one that times out', {
+    ...shareScanWith(oneshot({ unit: needs('lun.service') })),
+    'lun.service': waitsForLun,
+  }),
   runsTooEarly(
     'such a scan whose unit has a condition on the LUN',
     shareScanWith(oneshot({ unit: [...needs('scan.service'), 'ConditionPathExists=/run/lun'] })),
