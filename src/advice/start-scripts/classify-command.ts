@@ -8,6 +8,8 @@ interface Wrapper {
   readonly optionsWithValue?: string;
   /** The number of words between its options and the command. */
   readonly operands?: number;
+  /** True if it changes something even without a command, as `prlimit --pid` does. */
+  readonly worksAlone?: true;
 }
 
 /** These programs run the rest of their line. */
@@ -18,10 +20,12 @@ const wrappers = new Map<string, Wrapper>(
     env: { optionsWithValue: '-u -C' },
     exec: { optionsWithValue: '-a' },
     flock: { optionsWithValue: '-w -E --timeout', operands: 1 },
-    ionice: { optionsWithValue: '-c -n --class --classdata' },
+    ionice: { optionsWithValue: '-c -n --class --classdata', worksAlone: true },
     ip: { operands: 3 },
     nice: { optionsWithValue: '-n --adjustment' },
     nohup: {},
+    numactl: { optionsWithValue: '-i -m -p -C -N', worksAlone: true },
+    prlimit: { worksAlone: true },
     setsid: {},
     stdbuf: {},
     sudo: { optionsWithValue: '-u -g --user --group' },
@@ -43,12 +47,17 @@ export function stripWrapperCommands(argv: readonly string[]): readonly string[]
   // Only `ip netns exec NAME` and `ip vrf exec NAME` run a command.
   if (name === 'ip' && argv[2] !== 'exec') return argv;
 
+  const rest = skipArgumentsOfWrapper(argv, wrapper);
+  if (rest.length === 0 && wrapper.worksAlone) return argv;
+  return rest[0] === '-c' ? ['sh', ...rest] : stripWrapperCommands(rest);
+}
+
+function skipArgumentsOfWrapper(argv: readonly string[], wrapper: Wrapper): readonly string[] {
   const withValue = wrapper.optionsWithValue?.split(' ') ?? [];
   let index = 1;
   for (let word = argv[index]; word && (word.startsWith('-') || isShellAssignment(word)); word = argv[index])
     index += withValue.includes(word) ? 2 : 1;
-  const rest = argv.slice(index + (wrapper.operands ?? 0));
-  return rest[0] === '-c' ? ['sh', ...rest] : stripWrapperCommands(rest);
+  return argv.slice(index + (wrapper.operands ?? 0));
 }
 
 function listOperands(args: readonly string[]): string[] {
