@@ -62,7 +62,8 @@ export async function planPartialStart(
   };
   const sequence = sortByStartOrder([root, ...down.filter(({ id }) => affected.has(id))]).map(planRequest);
 
-  const leftOut = sequence.filter(({ mode }) => mode === 'alone').flatMap(({ unit }) => listPulledInUnits(unit));
+  const pullingNothing = sequence.filter(({ unit, mode }) => unit === root || mode === 'alone');
+  const leftOut = pullingNothing.flatMap(({ unit }) => listPulledInUnits(unit));
   const independent = sortByStartOrder(await readDown(leftOut.filter(isIndependent))).map(planRequest);
   return { root, omitted, independent, sequence };
 }

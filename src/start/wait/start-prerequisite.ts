@@ -113,9 +113,11 @@ async function startAfterFailures(
     const requestedAt = context.ports.clock.now();
     const ended = typeof started === 'object' ? started.ended.catch(logError) : undefined;
     const end = ended && (await untilAborted(ended, signal));
+    // The first request may have left out a scan that the condition of the unit needs.
+    const lacksScan = started === firstStart && wasSkipped(end) && mayHaveStartedTooEarly(context, prerequisite);
     // The resource may start on this node, or the peers may bring a CIB without it.
     const due =
-      started === 'left-to-resource'
+      lacksScan || started === 'left-to-resource'
         ? 'after-pause'
         : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
@@ -124,6 +126,11 @@ async function startAfterFailures(
       await context.ports.clock.sleep(pause, signal);
     started = await startUnitOnce(context, toStart, { ...prerequisite, isRetry: true });
   }
+}
+
+function wasSkipped(end: FinishedJob | undefined): boolean {
+  if (end?.unit.activeState !== 'inactive') return false;
+  return end.result === 'assert' || (end.result === 'done' && classifyStartJobResult(end).is !== 'active');
 }
 
 /**

@@ -1,7 +1,7 @@
-/** The job of the boot may end while muster prepares its own request for the same unit. */
+/** The boot has requested the unit of a prerequisite before muster does. */
 import { expect, test } from 'vitest';
-import { node, type CliNode } from '../../commands/support/node.ts';
-import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { bootId, node, type CliNode } from '../../commands/support/node.ts';
+import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
 
 const [route, prep, store] = ['route.service', 'prep.service', 'store.service'];
 const file = `version: 1
@@ -64,3 +64,45 @@ test.each([
     expect(starts, `read ${slowRead}`).toEqual([route, store]);
   }
 });
+
+const [scan, slow] = ['scan.service', 'slow.service'];
+
+/** The boot starts store before the SAN comes. Returns the exit status of the first run. */
+async function bootWithEarlyScan(
+  storeUnit: Partial<VirtualUnit>,
+  findLun: (machine: CliNode) => void,
+): Promise<number> {
+  const machine = node({
+    file: file.replace(/ {2}late:.*\n/, ''),
+    units: [
+      { name: 'site.target', wants: [store] },
+      ...[scan, prep].map((name): VirtualUnit => ({ name, type: 'oneshot', starts: [{ takes: 10 }] })),
+      { name: slow, type: 'oneshot', remainAfterExit: true, starts: [{ takes: 20_000 }] },
+      { name: store, type: 'oneshot', remainAfterExit: true, ...storeUnit },
+    ],
+    system: { identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 412, version: '0.1.0' }) },
+  });
+  const { systemd, host } = machine.world;
+  const { signal } = new AbortController();
+  const bringSan = (): void => {
+    host.files.put('/srv/san');
+    systemd.watch(scan, ({ activeState }) => activeState === 'activating' && findLun(machine), signal);
+  };
+  void host.clock.sleep(1000, signal).then(() => systemd.administrator.start(store));
+  void host.clock.sleep(5000, signal).then(bringSan);
+  return (await machine.run('up')).code;
+}
+
+test('a starting unit gets a new run of the scan that it wants, although it requires another oneshot', async () => {
+  const waitsForLun = { heldWhile: 'activating', wants: [scan], requires: [prep], after: [scan, prep] } as const;
+  expect(await bootWithEarlyScan(waitsForLun, ({ world }) => world.systemd.release(store))).toBe(0);
+});
+
+test.each(['condition-unmet', 'assert-unmet', 'exec-condition'] as const)(
+  'a queued unit gets a new run of the scan that it requires once it has ended with %s',
+  async ends => {
+    const starts: StartScript[] = [{ ends }];
+    const queued = { starts, requires: [scan], wants: [slow], after: [scan, slow] };
+    expect(await bootWithEarlyScan(queued, () => starts.splice(0, 1, { takes: 0 }))).toBe(0);
+  },
+);
