@@ -174,6 +174,7 @@ compareBesideEnable([
         title: 'keeps a requirement down in a typed run',
         steps: [
           boot,
+          waitFor('app.service'),
           withMuster(waitFor('muster.service')),
           withMuster('muster down; systemctl stop db; rm /srv/san'),
           typeMusterUp(),
