@@ -16,6 +16,7 @@ import {
 import { unparkTimeoutMs } from '../../../src/start/gate/parking/pending-starts.ts';
 import { writeBootWaitRecord } from '../../../src/start/gate/wait-record.ts';
 import type { HeartbeatStatus } from '../../../src/system/heartbeat-file.ts';
+import { hostFiles } from '../../../src/system/host/files/files.ts';
 import { acquireLock } from '../../../src/system/host/lock.ts';
 import { musterRunFolder, startRequestedTarget, unparkUnit } from '../../../src/system/muster-units.ts';
 import type { Ports } from '../../../src/system/ports.ts';
@@ -67,7 +68,7 @@ test('the lock leaves the services of the file to a `muster up` by hand, for as 
     lock: (path: string, holder: string) => acquireLock(node.root + path, holder),
     onHeartbeatRequest: () => () => undefined,
   };
-  const caller = { system, runtime: musterRunFolder, host: { clock: createVirtualClock() } };
+  const caller = { system, runtime: musterRunFolder, host: { clock: createVirtualClock(), files: hostFiles } };
   const lock = await acquireRunLock(caller as unknown as CommandContext, 'up');
   onTestFinished(() => lock.release());
   node.write('/proc/4711/stat', '');
