@@ -19,7 +19,7 @@ import { listUnitsStartedByRequestFor, listUnitsStartedWith } from '../gate/stop
 export interface RecentDependency {
   readonly oneshot: UnitFacts;
   /** False if units only want the oneshot. */
-  readonly isRequired: boolean;
+  readonly isRequiredByUnit: boolean;
   /** True if a unit that has yet to start requires the oneshot too. That unit stays down if a second run fails. */
   readonly isShared: boolean;
 }
@@ -51,7 +51,7 @@ export async function findRecentDependencies(
   for (const oneshot of await findRecentOneshots(dependencies, since, isUp, systemd)) {
     const requirers = [...oneshot.requiredBy, ...oneshot.boundBy].filter(name => !isMusterUnit(name));
     const others = await Promise.all(requirers.filter(name => !started.has(name)).map(readUnit));
-    recent.push({ oneshot, isRequired: requirers.length > 0, isShared: others.some(hasYetToStart) });
+    recent.push({ oneshot, isRequiredByUnit: requirers.length > 0, isShared: others.some(hasYetToStart) });
   }
   return recent;
 }

@@ -45,15 +45,15 @@ export async function findOneshotsToOmit(
 
 function mayRepeat(
   context: RunContext,
-  { isShared, isRequired }: RecentDependency,
+  { isShared, isRequiredByUnit }: RecentDependency,
   unit: UnitFacts,
   request: PrerequisiteRequest,
 ): boolean {
-  // A unit that still has its job may be merely slow, so muster risks no start for it.
-  if (hasQueuedStartJob(unit) || isUp(unit)) return !isRequired;
+  // A unit that still has its job may be merely slow, and a failed second run would end that job.
+  if (hasQueuedStartJob(unit) || isUp(unit)) return !isRequiredByUnit;
   if (!isShared) return true;
 
-  // The risk for other units pays only if the cluster stays down otherwise, or is up.
+  // muster risks the start of another unit only if the cluster would otherwise stay down, or if it runs already.
   const hasHadItsStart = request.isRetry === true || unit.conditionAt > 0;
   if (!hasHadItsStart || !mayHaveStartedTooEarly(context, request)) return false;
   return !request.isDeferred || getClusterStackState(context) === 'running';

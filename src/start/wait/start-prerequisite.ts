@@ -114,10 +114,10 @@ async function startAfterFailures(
     const ended = typeof started === 'object' ? started.ended.catch(logError) : undefined;
     const end = ended && (await untilAborted(ended, signal));
     // The first request may have left out a scan that the condition of the unit needs.
-    const lacksScan = started === firstStart && wasSkipped(end) && mayHaveStartedTooEarly(context, prerequisite);
+    const mayLackScan = started === firstStart && wasSkipped(end) && mayHaveStartedTooEarly(context, prerequisite);
     // The resource may start on this node, or the peers may bring a CIB without it.
     const due =
-      lacksScan || started === 'left-to-resource'
+      mayLackScan || started === 'left-to-resource'
         ? 'after-pause'
         : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
