@@ -160,12 +160,12 @@ catch_up() {
     while cluster_is has_job; do sleep 1; done
     if cluster_is is_active; then request beyond; fi
   fi
-  if grep -qsvE "$daemon_line" "$parked"; then record_first_start; fi
+  if has_more_than_daemons; then record_first_start; fi
   remove_marks
   allow_stop_when_unneeded
   # A later restart of the cluster runs the oneshots, as on any node. But the watcher may still have units to request.
   if [ -e "$folder/unpark" ]; then set_oneshots_aside; else rm -f "$folder/once" "$folder/once.$boot"; fi
   # A later run would take a list of only the daemons for a boot that still waits.
-  grep -qsvE "$daemon_line" "$parked" || is_anybody_requesting || rm -f "$parked"
+  has_more_than_daemons || is_anybody_requesting || rm -f "$parked"
   if [ -e "$folder/muster-fallback" ]; then remove_handed_back; fi
 }

@@ -38,14 +38,19 @@ is_in_this_boot() { # TIME
   done
 }
 
-# Replaces the list with the lines of the input. muster-unpark.service runs only if it has more than the daemons.
+# Replaces the list with the lines of the input.
 save_list() {
   new_list=$(cat) && write_record "$parked" "$new_list" || return
-  if grep -qsvE "$daemon_line" "$parked"; then
-    true >"$folder/unpark"
-  else
-    rm -f "$folder/unpark"
-  fi
+  if has_more_than_daemons; then leave_to_next_start; else rm -f "$folder/unpark"; fi
+}
+
+has_more_than_daemons() {
+  grep -qsvE "$daemon_line" "$parked"
+}
+
+# muster-unpark.service runs only while this flag exists.
+leave_to_next_start() {
+  if has_more_than_daemons; then true >"$folder/unpark"; fi
 }
 
 # Requests the parked units whose role matches, and takes them off the list.

@@ -2,6 +2,7 @@
 
 fall_back() { # REASON
   if is_gate_ending; then return 0; fi
+  leave_to_next_start
   remember_last_stop
   only_corosync=$(may_only_corosync_start && echo yes)
   left_down=$(why_left_down)
@@ -226,6 +227,8 @@ end_watch() {
   if is_gate_ending || is_takeover_under_way; then return 0; fi
   # Between two invocations, no process of muster learns of a request to stop.
   if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
+  # This comes before the question, because somebody may start the cluster right after the answer.
+  leave_to_next_start
   if ! cluster_is is_starting_or_up; then
     # The Restart= of a unit that wants the cluster could overrule a stop or a hold.
     if has_muster_given_up; then leave_down 'follows|wants'; else leave_down follows; fi

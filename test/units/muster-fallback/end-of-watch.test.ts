@@ -1,9 +1,16 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
-import { fallbackReasonPath, gateUnit, musterWaitingTarget, unparkUnit } from '../../../src/system/muster-units.ts';
+import {
+  fallbackReasonPath,
+  gateUnit,
+  musterWaitingTarget,
+  startRequestedTarget,
+  unparkUnit,
+} from '../../../src/system/muster-units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {
+  active,
   clusterRuns,
   daemonLines,
   daemons,
@@ -17,6 +24,8 @@ import {
   openedAt,
   parkedNode,
   queued,
+  sysinitId,
+  unparkMark,
   waitingNode,
   wantedTarget,
 } from './support/scenes.ts';
@@ -106,6 +115,15 @@ describe('without the cluster', () => {
       'app.service needs watched',
       'log.service follows watched queued',
     ]);
+  });
+
+  test('a start that ends the parking leaves the units that a stop has cancelled to muster-unpark.service', () => {
+    const node = waitingNode('app.service needs');
+    musterEnds(node);
+    node.set('app.service', inactive);
+    node.write(`/run/muster/boot-waits.${sysinitId}`, '');
+    node.beforeQueryOf(pacemaker, () => node.set(startRequestedTarget, active));
+    expect([node.run('watch').status, node.has(unparkMark)]).toEqual([0, true]);
   });
 
   test('a job that stops pacemaker requests no parked unit', () => {

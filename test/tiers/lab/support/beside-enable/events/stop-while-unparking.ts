@@ -1,6 +1,6 @@
 /** A stop wins although muster-unpark.service has already chosen the units that it requests. */
 import { expect } from 'vitest';
-import { bootHasEnded } from '../../boot-phases.ts';
+import { bootHasEnded, bootWaits } from '../../boot-phases.ts';
 import { neverStarts } from '../checks.ts';
 import { debian11To13, sanReturns, waitFor, withMuster, type Life, type Step } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
@@ -167,4 +167,31 @@ const stopsAsWatchEnds: Life = {
   ],
 };
 
-export const stopWhileUnparkingLives: readonly Life[] = [stopsWhileUnparking, stopsBeforeRequest, stopsAsWatchEnds];
+const startAsWatchEnds: Life = {
+  ...stopsWhileUnparking,
+  title: 'a start just as the watch ends',
+  config: configFor(bootWaits),
+  events: [
+    {
+      title: 'brings back the units that a stop has cancelled',
+      steps: [
+        withMuster('ln -s /bin/systemctl /usr/sbin/systemctl'),
+        ...bootInto(bootWaits),
+        withMuster('systemctl kill -s STOP muster-fallback; systemctl stop muster'),
+        withMuster('systemctl stop corosync; rm /usr/sbin/systemctl'),
+        whileUnparking('start --no-block pacemaker', 'ExecMainStatus*muster.service'),
+        withMuster('systemctl kill -s CONT muster-fallback'),
+        musterHasEnded,
+        withMuster('test -L /usr/sbin/systemctl'),
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
+export const stopWhileUnparkingLives: readonly Life[] = [
+  stopsWhileUnparking,
+  stopsBeforeRequest,
+  stopsAsWatchEnds,
+  startAsWatchEnds,
+];
