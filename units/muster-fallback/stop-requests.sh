@@ -73,6 +73,12 @@ remember_last_stop() {
   stop_before_decision=$(property muster-waiting.target ActiveExitTimestampMonotonic)
 }
 
+# Call this right before each request, because a kill could keep the script from repeating a stop that it has overruled.
+is_decision_in_force() {
+  [ -n "$stop_before_decision" ] && has_stop_come_since_decision || return 0
+  is_active muster-requested.target
+}
+
 # Stops the daemons if this request has overruled a stop or a conflict, and fails otherwise. The request starts
 # muster-requested.target only if nobody else has requested the cluster since that stop.
 repeat_stop_of_cluster() { # TRANSACTION

@@ -155,12 +155,20 @@ describe('an instruction between the decision and the request', () => {
     return { node, orders: fallBack(node).orders };
   }
 
+  test('after a stop no request follows, and the waiting unit stays on the list', () => {
+    const node = parkedNode('a.service needs');
+    node.beforeCommand('reset-failed', () => stopCluster(node));
+    expect(fallBack(node).started).toEqual([]);
+    expect(node.lines(listPath)).toContain('a.service needs queued');
+  });
+
   test.each([
     { what: 'a stop', instruction: stopCluster },
     { what: 'a conflict', instruction: (node: Machine) => addConflictingUnit(node, active, fallbackStartedAt + 1) },
-  ])('$what is repeated, and the waiting unit stays on the list', ({ instruction }) => {
-    const { node, orders } = fallBackAround(instruction);
-    expect(orders).toContain(repeatedStop);
+  ])('$what that crosses the request is repeated, and the waiting unit stays on the list', ({ instruction }) => {
+    const node = parkedNode('a.service needs');
+    node.beforeCommand('start', () => instruction(node));
+    expect(fallBack(node).orders).toContain(repeatedStop);
     expect(node.lines(listPath)).toContain('a.service needs queued');
   });
 
@@ -169,6 +177,7 @@ describe('an instruction between the decision and the request', () => {
       stopCluster(node);
       node.set(startRequestedTarget, active);
     });
+    expect(orders).toContainEqual(expect.stringMatching(/^start .*a\.service$/));
     expect(orders).not.toContain(repeatedStop);
   });
 

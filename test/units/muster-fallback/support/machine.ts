@@ -136,7 +136,7 @@ export class Machine {
   }
 
   /** Makes them happen right before the first such command of systemctl. */
-  beforeCommand(verb: 'stop' | 'reset-failed', step: () => void): void {
+  beforeCommand(verb: 'start' | 'stop' | 'reset-failed', step: () => void): void {
     this.#schedule(verb, step);
   }
 

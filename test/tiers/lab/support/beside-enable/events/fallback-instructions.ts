@@ -1,4 +1,5 @@
 /** The fallback heeds an instruction that was given after parking, before the program was damaged. */
+import { expect } from 'vitest';
 import { executable } from '../../../../../harnesses/lab/lab-node.ts';
 import { hasState, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import { breakMuster, repairMuster } from '../fault-steps.ts';
@@ -8,6 +9,7 @@ import {
   parksSoon,
   sanReturns,
   withMuster,
+  type Check,
   type Event,
   type Life,
   type Step,
@@ -19,11 +21,17 @@ import { conflictsOfPacemaker, mountStartsScan, runsTransientJob } from './confl
 import { unitsWantedByDaemons } from './parked-dependencies.ts';
 import { requirementsOfPacemaker, untilMarkerIsWanted, untilStoreIsDown } from './stopped-requirement.ts';
 
-/** The script resets the failures once it has chosen the units. */
-const stopsClusterBeforeRequest = `#!/bin/sh
-case $* in reset-failed*corosync*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl stop corosync ;; esac
+function stopClusterBefore(call: string): Step {
+  const script = `#!/bin/sh
+case $* in ${call}*corosync*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl stop corosync ;; esac
 exec /bin/systemctl "$@"
 `;
+  return withMuster(node => node.write('/usr/sbin/systemctl', script, 0o755));
+}
+
+/** A kill could keep the fallback from repeating a stop. */
+const repeatsNoStop: Check = async muster =>
+  expect(await muster.journal('muster-fallback.service')).not.toContain('repeating a stop');
 
 const untilFallbackEnds = `[Unit]
 Before=maintenance.service
@@ -112,10 +120,18 @@ const stops: Life = {
       withEnable('start', 'requires'),
     ),
     {
+      title: 'a stop after the fallback has chosen the units keeps it from its request',
+      steps: [...repairAndPark, stopClusterBefore('reset-failed'), breakMuster, withEnable('stop', 'corosync')],
+      wanted: 'down',
+      fallsBack: true,
+      checks: [neverStarts('corosync.service'), repeatsNoStop],
+    },
+    {
       title: 'a stop right before the request of the fallback wins',
       steps: [
+        'rm -f /usr/sbin/systemctl',
         ...repairAndPark,
-        withMuster(node => node.write('/usr/sbin/systemctl', stopsClusterBeforeRequest, 0o755)),
+        stopClusterBefore('start*--job-mode=fail'),
         breakMuster,
         withEnable('stop', 'corosync'),
       ],
