@@ -21,7 +21,7 @@ import {
 } from '../queued-units.ts';
 import { parkStoppedBoundUnits } from '../stops/bound-units.ts';
 import { startStopMarker, stopMarkerName } from '../stops/stop-markers.ts';
-import { addUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
+import { addUnitsBeingParked, removeUnitBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import {
   mergeParkedLists,
   readParkedUnits,
@@ -76,7 +76,8 @@ export async function parkQueuedUnits(
 
   const unstopped = await removeStartJobs(units, ports);
   await waitForStopJobs(units, ports);
-  await settleStopsDuringParking(beingParked, ports, unstopped);
+  const doubtful = beingParked.filter(unit => !unstopped.includes(unit));
+  await settleStopsDuringParking(doubtful, ports);
   return listed;
 }
 
@@ -84,7 +85,8 @@ export async function parkQueuedUnits(
  * Works in reverse start order, because systemd runs a job as soon as the job that it waits for is gone. Returns the
  * units whose stop marker has outlasted their job.
  */
-async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd }: ParkingPorts): Promise<string[]> {
+async function removeStartJobs(units: readonly UnitQueuedBehindGate[], ports: ParkingPorts): Promise<string[]> {
+  const { systemd } = ports;
   const cancelLast: number[] = [];
   const unstopped: string[] = [];
 
@@ -99,14 +101,15 @@ async function removeStartJobs(units: readonly UnitQueuedBehindGate[], { systemd
       systemd.stopAlone(unit),
       isAtGate ? [] : systemd.list([unit, stopMarkerName(unit)]),
     ]);
-    if (refusal === undefined) {
-      if (state && !hasQueuedStartJob(state) && isUpWithoutJob(marker)) unstopped.push(unit);
-      continue;
+    if (refusal !== undefined) {
+      // This unit refuses a stop, as sbd does, so cancel its job instead. Cancelling fails the jobs of units that require
+      // it, so those have to be removed first.
+      if (isAtGate) cancelLast.push(jobId);
+      else await systemd.cancel(jobId);
+    } else if (state && !hasQueuedStartJob(state) && isUpWithoutJob(marker)) {
+      unstopped.push(unit);
+      await removeUnitBeingParked(unit, ports);
     }
-    // This unit refuses a stop, as sbd does, so cancel its job instead. Cancelling fails the jobs of units that require
-    // it, so those have to be removed first.
-    if (isAtGate) cancelLast.push(jobId);
-    else await systemd.cancel(jobId);
   }
 
   for (const jobId of cancelLast) await systemd.cancel(jobId);

@@ -29,20 +29,18 @@ export async function readUnitsBeingParked(ports: StopPorts): Promise<string[]> 
   return (text ?? '').split(/\s/).filter(isUnitName);
 }
 
-/**
- * Undoes the stops that were not meant for these units. Once a unit has no job, each later stop is its own, so this skips
- * those that were `unstopped` until then.
- */
-export async function settleStopsDuringParking(
-  units: readonly string[],
-  ports: StopPorts,
-  unstopped: readonly string[] = [],
-): Promise<void> {
+/** Call this as soon as a unit has lost its job without a stop, because each later stop is its own. */
+export async function removeUnitBeingParked(unit: string, ports: StopPorts): Promise<void> {
+  const others = (await readUnitsBeingParked(ports)).filter(other => other !== unit);
+  await writeUnitsBeingParked(others, ports);
+}
+
+/** Undoes the stops that were not meant for these units. */
+export async function settleStopsDuringParking(units: readonly string[], ports: StopPorts): Promise<void> {
   if (units.length === 0) return;
   const states = await ports.systemd.list(units);
   const markers = await ports.systemd.list(units.map(stopMarkerName));
-  const doubtful = units.filter(unit => !unstopped.includes(unit));
-  await undoPropagatedStops(doubtful, ports);
+  await undoPropagatedStops(units, ports);
   const stillQueued = units.filter(
     (_, index) => states[index]?.job !== undefined || markers[index]?.job?.type === 'stop',
   );

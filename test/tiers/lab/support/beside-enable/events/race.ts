@@ -77,6 +77,17 @@ const whileParking: Life = {
     },
     startLeavesStoppedUnit,
     {
+      title: 'the same stops, after a kill has interrupted parking',
+      steps: [
+        interruptAt('StopUnit pacemaker.service', `${kill} muster; ${stopPacemakerAndUnit}`),
+        ...bootLate,
+        afterEnabledBoot(stopPacemakerAndUnit),
+      ],
+      ...onlyPacemakerStops,
+      checks: [isHeld, wasKilled],
+    },
+    startLeavesStoppedUnit,
+    {
       title: 'a restart of muster outlasts the cancellation of its job',
       steps: [interruptAt("CancelJob ''", restartMuster), ...bootAndPark, withMuster(until(hasBegunTwice)), sanReturns],
       wanted: 'up',
