@@ -6,7 +6,21 @@ was_stop_requested() {
   if is_takeover_under_way; then return 1; fi
   # This target stops only after muster has ended, and muster may hang.
   case $(job_of muster-wanted.target) in 'stop '*) return 0 ;; esac
-  is_stopped muster-wanted.target
+  is_stopped muster-wanted.target || has_gate_hidden_stop_of_muster
+}
+
+# A restart of the gate starts muster-wanted.target again.
+has_gate_hidden_stop_of_muster() {
+  stopped_at=$(property muster-wanted.target ActiveExitTimestampMonotonic)
+  is_in_this_boot "${stopped_at:-0}" && is_muster_down_since "$stopped_at" || return 1
+  gate_started_at=$(property "$gate" InactiveExitTimestampMonotonic)
+  [ "${gate_started_at:-0}" -gt "$stopped_at" ]
+}
+
+is_muster_down_since() { # TIME
+  read_facts "$(show_each "$fact_names" muster.service)"
+  case $active_state in inactive | failed) ;; *) return 1 ;; esac
+  [ -z "$job_id" ] && [ "$inactive_enter" -lt "$1" ]
 }
 
 was_stop_meant_for_cluster() {
@@ -112,7 +126,7 @@ overrule_stops_before_watch() {
   kills=$(property muster-fallback.service NRestarts) || return 1
   watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
   read_note overruled
-  if [ -n "$note" ] && { [ "$kills" != 0 ] || has_muster_outlasted_watch; }; then
+  if [ -n "$note" ] && { [ "$kills" != 0 ] || has_muster_outlasted_watch || has_muster_stayed_down; }; then
     overruled_until=$note
     write_note restarted "$watched_since"
     return 0
@@ -129,6 +143,11 @@ has_muster_outlasted_watch() (
   [ "$(property muster.service ActiveState)" = activating ] || return 1
   [ "${heartbeat##* }" = "$(property muster.service InvocationID)" ]
 )
+
+has_muster_stayed_down() {
+  last_watch_ended_at=$(property muster-fallback.service InactiveEnterTimestampMonotonic)
+  is_muster_down_since "${last_watch_ended_at:-0}"
+}
 
 # Once a process of muster has stopped a daemon, any stop may be its own until that process has ended.
 overrule_own_stops() {

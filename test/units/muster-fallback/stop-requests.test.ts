@@ -12,6 +12,7 @@ import {
   musterWaitingTarget,
   oldDismissedStopPath,
   startRequestedTarget,
+  stopNotesFolder,
 } from '../../../src/system/muster-units.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
@@ -32,6 +33,7 @@ import {
   stopAlone,
   unparkMark,
   waitingNode,
+  wantedTarget,
   writeHeartbeat,
 } from './support/scenes.ts';
 
@@ -231,5 +233,36 @@ describe('a stop of the cluster before an automatic restart of muster', () => {
     const node = restartedNode();
     prepare(node);
     expect(fallBack(node).started).toEqual(daemons);
+  });
+});
+
+describe('after a restart of the gate has started the targets of muster again', () => {
+  const stopped: Facts = { activeState: 'active', activeExitAt: 5000, activeEnterAt: 6000 };
+
+  function restartedNode(units: Units): Machine {
+    const node = waitingNode();
+    node.write(`${stopNotesFolder}/overruled.1000000`, '');
+    node.set(gateUnit, { InactiveExitTimestampMonotonic: 6_000_000 });
+    node.set(fallbackUnit, { InactiveEnterTimestampMonotonic: 5_900_000, ActiveEnterTimestampMonotonic: 6_000_000 });
+    showUnits(node, units);
+    return node;
+  }
+
+  test.each<[string, boolean, Facts]>([
+    ['has stayed down', false, { inactiveEnterAt: 4999 }],
+    ['has failed at a later start', true, { activeState: 'failed', inactiveEnterAt: 6001 }],
+    ['has a new job', true, { inactiveEnterAt: 4999, job: { id: 30, type: 'start' } }],
+  ])('if a stopped muster.service %s, the gate lets the daemons through: %s', (_, isLetThrough, muster) => {
+    const node = restartedNode({ [wantedTarget]: stopped, [musterServiceUnit]: muster });
+    expect(fallBack(node).orders.includes(stopAlone(...daemons))).toBe(!isLetThrough);
+  });
+
+  test.each<[string, boolean, number]>([
+    ['before', true, 4000],
+    ['after', false, 5950],
+  ])('if muster.service has failed %s the end of the last watch, a stop of the cluster counts: %s', (_, counts, at) => {
+    const muster: Facts = { activeState: 'failed', inactiveEnterAt: at };
+    const node = restartedNode({ [musterWaitingTarget]: stopped, [musterServiceUnit]: muster, [pacemaker]: {} });
+    expect(fallBack(node).said.includes('because somebody has stopped it')).toBe(counts);
   });
 });

@@ -1,20 +1,24 @@
 /** Somebody kills or restarts the gate while muster lets the services through it. */
 import { expect } from 'vitest';
-import { startInOrder } from '../checks.ts';
+import { bootWaits } from '../../boot-phases.ts';
+import { neverStarts, startInOrder } from '../checks.ts';
 import {
   bootWithoutSan,
   defaultConfig,
   nothingHasStarted,
+  onDummies,
   sanReturns,
   waitFor,
   withMuster,
   type Check,
+  type Event,
   type Life,
   type Step,
 } from '../life.ts';
+import { bootInto, configFor } from '../phase-steps.ts';
 import { allAreUp, bootLate, files, interruptAt, kill, relayedLife, site } from '../relayed-life.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { afterCluster, until } from '../waiting-unit-steps.ts';
+import { afterCluster, isIn, musterHasEnded, until, withEnable } from '../waiting-unit-steps.ts';
 
 const noInterruption = interruptAt('None none', 'true');
 const killGateAndWait = [
@@ -110,4 +114,30 @@ const whileStarting: Life = {
   ],
 };
 
-export const gateEndLives: readonly Life[] = [whileOpening, whileStarting];
+/** muster writes no last heartbeat, and the fallback gets no poll before the restart. */
+function restartAfterStopOfMuster(unit: string): Event {
+  return {
+    title: `outlasts a restart of ${unit}`,
+    steps: [
+      ...bootInto(bootWaits),
+      withMuster('systemctl kill -s STOP muster-fallback'),
+      withMuster(`${kill} muster; systemctl stop muster; ${isIn('muster-wanted.target', 'inactive')}`),
+      withMuster(`systemctl try-restart --no-block ${unit}; ${until('systemctl -q is-active muster-wanted.target')}`),
+      withMuster('systemctl kill -s CONT muster-fallback'),
+      musterHasEnded,
+      withEnable('stop', 'pacemaker', 'corosync'),
+    ],
+    wanted: 'down',
+    checks: [neverStarts('corosync.service')],
+  };
+}
+
+const afterStopOfMuster: Life = {
+  ...onDummies,
+  title: 'a stop of muster.service',
+  config: configFor(bootWaits),
+  files: unitFiles({ 'muster.service.d/pause.conf': '[Service]\nRestartSec=1h\n' }),
+  events: [restartAfterStopOfMuster('muster-gate'), restartAfterStopOfMuster('muster-fallback')],
+};
+
+export const gateEndLives: readonly Life[] = [whileOpening, whileStarting, afterStopOfMuster];
