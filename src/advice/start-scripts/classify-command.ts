@@ -10,6 +10,8 @@ interface Wrapper {
   readonly operands?: number;
   /** True if it changes something even without a command, as `prlimit --pid` does. */
   readonly worksAlone?: true;
+  /** Matches the arguments with which it runs a command, if it has other uses too. */
+  readonly onlyWith?: RegExp;
 }
 
 /** These programs run the rest of their line. */
@@ -21,11 +23,14 @@ const wrappers = new Map<string, Wrapper>(
     exec: { optionsWithValue: '-a' },
     flock: { optionsWithValue: '-w -E --timeout', operands: 1 },
     ionice: { optionsWithValue: '-c -n --class --classdata', worksAlone: true },
-    ip: { operands: 3 },
+    ip: { operands: 3, onlyWith: /^\S+ exec / },
     nice: { optionsWithValue: '-n --adjustment' },
     nohup: {},
+    nsenter: { optionsWithValue: '-t -S -G --target --setuid --setgid' },
     numactl: { optionsWithValue: '-i -m -p -C -N', worksAlone: true },
     prlimit: { worksAlone: true },
+    runuser: { optionsWithValue: '-u -g -G -w --user --group --supp-group', onlyWith: /^(-u|--user)/ },
+    setpriv: { optionsWithValue: '--reuid --regid --groups --inh-caps --ambient-caps --bounding-set' },
     setsid: {},
     stdbuf: {},
     sudo: { optionsWithValue: '-u -g --user --group' },
@@ -35,6 +40,7 @@ const wrappers = new Map<string, Wrapper>(
     taskset: { operands: 1 },
     time: {},
     timeout: { optionsWithValue: '-k -s --kill-after --signal', operands: 1 },
+    unshare: { optionsWithValue: '-S -G -w --setuid --setgid --wd --propagation' },
   }),
 );
 
@@ -44,8 +50,7 @@ export function stripWrapperCommands(argv: readonly string[]): readonly string[]
   const wrapper = wrappers.get(name);
   if (wrapper === undefined) return argv;
   if (name === 'command' && argv[1] === '-v') return [];
-  // Only `ip netns exec NAME` and `ip vrf exec NAME` run a command.
-  if (name === 'ip' && argv[2] !== 'exec') return argv;
+  if (wrapper.onlyWith?.test(argv.slice(1).join(' ')) === false) return argv;
 
   const rest = skipArgumentsOfWrapper(argv, wrapper);
   if (rest.length === 0 && wrapper.worksAlone) return argv;
