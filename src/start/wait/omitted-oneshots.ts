@@ -23,14 +23,15 @@ export function mayHaveStartedTooEarly(context: RunContext, request: Prerequisit
   return request.isRequired && (request.hasWaited || request.isRetry === true || wasRestartedBySystemd(context));
 }
 
-/** The first request also leaves out the finished oneshots that another prerequisite awaits or pulls in. */
+/** Also leaves out the finished oneshots that another prerequisite awaits or pulls in, unless a retry may risk them. */
 export async function findOneshotsToOmit(
   context: RunContext,
   unit: UnitFacts,
   request: PrerequisiteRequest,
 ): Promise<string[]> {
   const { systemd } = context.ports;
-  const awaited = request.isRetry ? [] : [...(await readAwaitedUnitIds(context))];
+  const awaited =
+    request.isRetry && mayRiskOtherUnits(context, request) ? [] : [...(await readAwaitedUnitIds(context))];
   const others = awaited.filter(id => id !== unit.id);
   const recent = await findRecentDependencies(unit, await findBeginOfStart(context, context.beganAt), systemd);
 
@@ -53,8 +54,12 @@ function mayRepeat(
   if (hasQueuedStartJob(unit) || isUp(unit)) return !isRequiredByUnit;
   if (!isShared) return true;
 
-  // muster risks the start of another unit only if the cluster would otherwise stay down, or if it runs already.
   const hasHadItsStart = request.isRetry === true || unit.conditionAt > 0;
-  if (!hasHadItsStart || !mayHaveStartedTooEarly(context, request)) return false;
+  return hasHadItsStart && mayRiskOtherUnits(context, request);
+}
+
+/** muster risks the start of another unit only if the cluster would otherwise stay down, or if it runs already. */
+function mayRiskOtherUnits(context: RunContext, request: PrerequisiteRequest): boolean {
+  if (!mayHaveStartedTooEarly(context, request)) return false;
   return !request.isDeferred || getClusterStackState(context) === 'running';
 }

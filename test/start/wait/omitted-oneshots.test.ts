@@ -106,3 +106,33 @@ test.each(['condition-unmet', 'assert-unmet', 'exec-condition'] as const)(
     expect(await bootWithEarlyScan(queued, () => starts.splice(0, 1, { takes: 0 }))).toBe(0);
   },
 );
+
+test.each([
+  { entry: 'an optional entry', fields: ', required: false', services: '' },
+  {
+    entry: 'the entry of a later service',
+    fields: '',
+    services: 'services: [corosync, pacemaker, { unit: app.service, requires: [store] }]',
+  },
+])('the retry for $entry repeats no oneshot that the cluster waits for', async ({ fields, services }) => {
+  const machine = node({
+    file: `version: 1
+${services}
+prerequisites:
+  san: { path: /srv/san }
+  prep: { unit: prep.service, start: true }
+  store: { unit: store.service, start: true, after: [prep]${fields} }
+`,
+    units: [
+      { name: 'site.target', wants: [store] },
+      { name: 'app.service' },
+      { name: prep, type: 'oneshot', starts: [{ takes: 10 }, { ends: { exitStatus: 1 } }] },
+      { name: store, starts: [{ ends: { exitStatus: 1 } }, { takes: 10 }], wants: [prep], after: [prep] },
+    ],
+    system: { identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 412, version: '0.1.0' }) },
+  });
+  const { host, systemd } = machine.world;
+  void host.clock.sleep(20_000, new AbortController().signal).then(() => host.files.put('/srv/san'));
+  expect((await machine.run('up')).code).toBe(0);
+  expect((await systemd.unit(prep)).activeState).toBe('inactive');
+});

@@ -5,7 +5,9 @@ import { startInOrder, startsOnce } from '../../lab/support/beside-enable/checks
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
+  bootWithoutSan,
   debian11To13,
+  defaultConfig,
   onDummies,
   sanReturns,
   waitFor,
@@ -100,6 +102,30 @@ const failingUnit: Life = {
   ],
 };
 
+const failingOptionalUnit: Life = {
+  ...onDummies,
+  title: 'with an optional unit that keeps failing, and wants a required oneshot',
+  config: `${defaultConfig}  prep: { unit: prep }\n  store: { unit: store, start: true, required: false, after: [prep] }\n`,
+  site: {
+    'prep.service': '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/prep\n[Install]\nWantedBy=multi-user.target\n',
+  },
+  files: unitFiles({
+    'store.service': oneshot({ unit: ['Wants=prep.service', 'After=prep.service'], start: 'false' }),
+  }),
+  events: [
+    {
+      title: 'no retry repeats the oneshot, whose second run would fail',
+      steps: [
+        ...bootWithoutSan,
+        withMuster(until('[ "$(journalctl -b -u store | grep -c "Failed to start")" -ge 2 ]')),
+        sanReturns,
+      ],
+      wanted: 'up',
+      checks: [startsOnce('prep.service')],
+    },
+  ],
+};
+
 const aheadOfTarget = { unit: ['Before=resource-agents-deps.target'], install: 'WantedBy=resource-agents-deps.target' };
 
 const givenUp: Life = {
@@ -157,6 +183,7 @@ function becomesResource(title: string, unit: string): Life {
 compareBesideEnable([
   slowPrerequisite,
   failingUnit,
+  failingOptionalUnit,
   givenUp,
   becomesResource('with a unit that has start: true, and becomes a resource', 'store'),
   becomesResource('with a unit that has start: true, and requires a resource', 'shop'),
