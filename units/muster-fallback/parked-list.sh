@@ -58,8 +58,9 @@ request() { # PATTERN
   [ -e "$parked" ] || return 0
   park_stopped_jobs
   pattern="($1)( enabled)?( watched)?( queued)?"
-  if ! start_pending "$pattern"; then
-    # systemd refuses a start while something stops. The next start of the cluster brings what has not run by then.
+  # systemd refuses a start while something stops, and the daemons may have lost their jobs again.
+  if ! start_pending "$pattern" || ! cluster_is is_up_or_queued; then
+    # The next start of the cluster brings what has not run by then.
     mark_queued "$1"
     return
   fi

@@ -1,6 +1,6 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import {
   fallbackReasonPath,
   gateUnit,
@@ -117,13 +117,19 @@ describe('without the cluster', () => {
     ]);
   });
 
-  test('a start that ends the parking leaves the units that a stop has cancelled to muster-unpark.service', () => {
+  test.each([
+    { muster: 'has ended', status: 0 },
+    { muster: 'cannot run', status: 1 },
+  ])('if muster $muster, a start that ends the parking leaves the units to muster-unpark.service', ({ status }) => {
     const node = waitingNode('app.service needs');
-    musterEnds(node);
+    node.environment['MUSTER_HOLDS'] = 'always';
+    if (status === 0) musterEnds(node);
     node.set('app.service', inactive);
     node.write(`/run/muster/boot-waits.${sysinitId}`, '');
-    node.beforeQueryOf(pacemaker, () => node.set(startRequestedTarget, active));
-    expect([node.run('watch').status, node.has(unparkMark)]).toEqual([0, true]);
+    node.beforeQueryOf(status === 0 ? pacemaker : corosync, () => node.set(startRequestedTarget, active));
+    // The flag has to exist before the gate opens, so nothing that the script does after that may count.
+    node.beforeCommand('stop', () => node.remove(listPath));
+    expect([node.run('watch').status, node.has(unparkMark)]).toEqual([status, true]);
   });
 
   test('a job that stops pacemaker requests no parked unit', () => {
@@ -179,6 +185,13 @@ describe('with the cluster', () => {
     node.beforeQueryOf('agent.service', () => node.set(pacemaker, inactive));
     expect(node.run('watch').started).toEqual([]);
     expect(node.read(listPath)).toContain('app.service');
+  });
+
+  test('a unit stays on the list if pacemaker has lost its job right after the request', () => {
+    const node = endedNode();
+    node.beforeCommand('start', () => node.set(pacemaker, inactive));
+    expect(node.run('watch').started).toEqual(['app.service']);
+    expect(node.lines(listPath)).toContain('app.service needs late queued');
   });
 
   test('the end of pacemaker right before the request may be a crash if nobody had requested the cluster', () => {

@@ -167,6 +167,36 @@ const stopsAsWatchEnds: Life = {
   ],
 };
 
+const stopsAfterRequest = `#!/bin/sh
+case "$*" in *--job-mode=fail*app.service*)
+  rm "$0"; ln -s /bin/systemctl "$0"
+  /bin/systemctl "$@"; exec /bin/systemctl stop corosync ;;
+esac
+exec /bin/systemctl "$@"
+`;
+
+const stopAfterFallbackRequest: Life = {
+  ...stopsWhileUnparking,
+  title: 'a stop right after the fallback has passed a request on',
+  config: configFor(bootWaits),
+  events: [
+    {
+      title: 'costs no waiting unit its start',
+      steps: [
+        withMuster('ln -s /bin/systemctl /usr/sbin/systemctl'),
+        ...bootInto(bootWaits),
+        withMuster('systemctl kill -s STOP muster; systemctl stop corosync; rm /usr/sbin/systemctl'),
+        withMuster(node => node.write('/usr/sbin/systemctl', stopsAfterRequest, 0o755)),
+        withMuster(`systemctl start --no-block pacemaker; ${until('! systemctl list-jobs | grep -q muster-gate')}`),
+        withMuster('test -L /usr/sbin/systemctl; systemctl kill -s KILL muster; systemctl stop muster'),
+        musterHasEnded,
+        'systemctl start pacemaker',
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const startAsWatchEnds: Life = {
   ...stopsWhileUnparking,
   title: 'a start just as the watch ends',
@@ -193,5 +223,6 @@ export const stopWhileUnparkingLives: readonly Life[] = [
   stopsWhileUnparking,
   stopsBeforeRequest,
   stopsAsWatchEnds,
+  stopAfterFallbackRequest,
   startAsWatchEnds,
 ];
