@@ -154,6 +154,8 @@ open_gate() {
 
 let_through() {
   request_all
+  # A stop of pacemaker has left corosync its job.
+  is_decision_in_force || park_gated_jobs 'follows wants'
   # corosync waits for the rejoin guard, whose own mount may never come.
   if has_job var-lib-muster.mount; then stop_alone muster-guard.service; fi
   open_gate

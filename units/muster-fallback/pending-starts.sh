@@ -154,7 +154,10 @@ start_units() { # UNITS
 }
 
 request_start() { # JOB_MODE UNITS
-  is_followed_start_in_force && is_decision_in_force || return 1
+  if ! is_followed_start_in_force || ! is_decision_in_force; then
+    stopped="$stopped $2"
+    return 1
+  fi
   transaction=
   trap repeat_crossed_stops_and_end TERM
   if [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then

@@ -5,14 +5,15 @@ was_stop_requested() {
   if is_stopped muster-waiting.target && was_stop_meant_for_cluster; then return 0; fi
   if is_takeover_under_way; then return 1; fi
   # This target stops only after muster has ended, and muster may hang.
-  case $(job_of muster-wanted.target) in 'stop '*) return 0 ;; esac
+  if has_stop_job muster-wanted.target; then return 0; fi
   is_stopped muster-wanted.target || has_gate_hidden_stop_of_muster
 }
 
-# A restart of the gate starts muster-wanted.target again.
+# A restart of the gate starts muster-wanted.target again. An isolate does too, but it begins a new watch.
 has_gate_hidden_stop_of_muster() {
   stopped_at=$(property muster-wanted.target ActiveExitTimestampMonotonic)
-  is_in_this_boot "${stopped_at:-0}" && is_muster_down_since "$stopped_at" || return 1
+  read_note watching
+  [ -n "$note" ] && [ "${stopped_at:-0}" -gt "$note" ] && is_muster_down_since "$stopped_at" || return 1
   gate_started_at=$(property "$gate" InactiveExitTimestampMonotonic)
   [ "${gate_started_at:-0}" -gt "$stopped_at" ]
 }
@@ -45,7 +46,8 @@ have_markers_outlasted_stop() { # DAEMONS
   stopped_at=$(property muster-waiting.target ActiveExitTimestampMonotonic)
   for marker in $(stop_marker_names "$1"); do
     read_facts "$(show_each "$fact_names" "$marker")"
-    [ "$active_state" = active ] && [ -z "$job_id" ] && [ "$active_enter" -lt "${stopped_at:-0}" ] || return 1
+    [ "$active_state" = active ] && [ -z "$job_id" ] || return 1
+    [ "$active_enter" -lt "${stopped_at:-0}" ] || has_stop_job muster-waiting.target || return 1
   done
 }
 
@@ -112,7 +114,9 @@ repeat_stop_of_cluster() { # TRANSACTION
 
 has_stop_come_since_decision() {
   latest_stop=$(property muster-waiting.target ActiveExitTimestampMonotonic) || return 1
-  [ "$latest_stop" != "$stop_before_decision" ] && ! has_stop_spared_daemons
+  # The stop of the target waits for that of a muster that hangs.
+  [ "$latest_stop" != "$stop_before_decision" ] || has_stop_job muster-waiting.target || return 1
+  ! has_stop_spared_daemons
 }
 
 # Sets `overruled_until`, the time up to which no stop counts. Fails if systemd does not answer.
@@ -126,7 +130,7 @@ overrule_stops_before_watch() {
   kills=$(property muster-fallback.service NRestarts) || return 1
   watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
   read_note overruled
-  if [ -n "$note" ] && { [ "$kills" != 0 ] || has_muster_outlasted_watch || has_muster_stayed_down; }; then
+  if [ -n "$note" ] && { [ "$kills" != 0 ] || has_muster_outlasted_watch || was_watch_restarted_alone; }; then
     overruled_until=$note
     write_note restarted "$watched_since"
     return 0
@@ -144,9 +148,12 @@ has_muster_outlasted_watch() (
   [ "${heartbeat##* }" = "$(property muster.service InvocationID)" ]
 )
 
-has_muster_stayed_down() {
-  last_watch_ended_at=$(property muster-fallback.service InactiveEnterTimestampMonotonic)
-  is_muster_down_since "${last_watch_ended_at:-0}"
+# In microseconds. After a longer gap, an isolate has begun the watch.
+max_restart_gap=5000000
+
+was_watch_restarted_alone() {
+  last_watch_ended_at=$(property muster-fallback.service InactiveEnterTimestampMonotonic) || return 1
+  [ $((watched_since - last_watch_ended_at)) -le "$max_restart_gap" ] && is_muster_down_since "$last_watch_ended_at"
 }
 
 # Once a process of muster has stopped a daemon, any stop may be its own until that process has ended.

@@ -180,6 +180,10 @@ job_of() { # UNIT
   done
 }
 
+has_stop_job() { # UNIT
+  case $(job_of "$1") in 'stop '*) ;; *) return 1 ;; esac
+}
+
 stop_alone() { # UNITS
   # shellcheck disable=SC2086
   [ -z "$1" ] || systemctl stop --no-block --job-mode=ignore-dependencies -- $1 2>/dev/null

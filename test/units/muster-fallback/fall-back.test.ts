@@ -155,11 +155,25 @@ describe('an instruction between the decision and the request', () => {
     return { node, orders: fallBack(node).orders };
   }
 
-  test('after a stop no request follows, and the waiting unit stays on the list', () => {
+  const queueStop = (node: Machine): void => node.set(musterWaitingTarget, { Job: '90', JobType: 'stop' });
+
+  test.each([
+    { what: 'a stop', instruction: stopCluster },
+    { what: 'a stop that waits for a hanging muster', instruction: queueStop },
+  ])('after $what no request follows, and the waiting unit stays parked', ({ instruction }) => {
     const node = parkedNode('a.service needs');
-    node.beforeCommand('reset-failed', () => stopCluster(node));
+    node.beforeCommand('reset-failed', () => instruction(node));
     expect(fallBack(node).started).toEqual([]);
-    expect(node.lines(listPath)).toContain('a.service needs queued');
+    expect(node.lines(listPath)).toContain('a.service needs');
+  });
+
+  test('after a stop of pacemaker, corosync loses its job before the gate opens', () => {
+    const node = waitingNode('a.service needs');
+    node.beforeQueryOf('a.service', () => {
+      stopCluster(node);
+      node.set(pacemaker, inactive);
+    });
+    expect(fallBack(node).orders.slice(-2)).toEqual([stopAlone(corosync), opening]);
   });
 
   test.each([
@@ -188,11 +202,12 @@ describe('an instruction between the decision and the request', () => {
     expect(fallBack(node).orders).not.toContain(repeatedStop);
   });
 
-  test('a stop of an unused daemon is not repeated', () => {
+  test.each([stopCluster, queueStop])('a stop of an unused daemon changes nothing (%#)', instruction => {
     const { orders } = fallBackAround(node => {
-      stopCluster(node);
+      instruction(node);
       for (const daemon of daemons) node.set(stopMarkerName(daemon), { ...active, ActiveEnterTimestampMonotonic: 1 });
     });
+    expect(orders).toContainEqual(expect.stringMatching(/^start .*a\.service$/));
     expect(orders).not.toContain(repeatedStop);
   });
 });

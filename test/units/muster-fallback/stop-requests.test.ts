@@ -15,7 +15,7 @@ import {
   stopNotesFolder,
 } from '../../../src/system/muster-units.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
-import type { Machine } from './support/machine.ts';
+import type { Machine, Run } from './support/machine.ts';
 import {
   active,
   daemons,
@@ -236,33 +236,52 @@ describe('a stop of the cluster before an automatic restart of muster', () => {
   });
 });
 
-describe('after a restart of the gate has started the targets of muster again', () => {
+describe('after the gate has started the targets of muster again', () => {
   const stopped: Facts = { activeState: 'active', activeExitAt: 5000, activeEnterAt: 6000 };
+  const downSinceStop: Facts = { inactiveEnterAt: 4999 };
+  const restarted: Units = {
+    [gateUnit]: { activeState: 'activating', job: { id: 7, type: 'start' }, inactiveExitAt: 6000 },
+    [fallbackUnit]: { inactiveEnterAt: 5900, activeEnterAt: 6000 },
+  };
+  const isolated: Units = { [fallbackUnit]: { inactiveEnterAt: 5900, activeEnterAt: 60_000 } };
 
-  function restartedNode(units: Units): Machine {
+  function watch(units: Units): Run {
     const node = waitingNode();
-    node.write(`${stopNotesFolder}/overruled.1000000`, '');
-    node.set(gateUnit, { InactiveExitTimestampMonotonic: 6_000_000 });
-    node.set(fallbackUnit, { InactiveEnterTimestampMonotonic: 5_900_000, ActiveEnterTimestampMonotonic: 6_000_000 });
-    showUnits(node, units);
-    return node;
+    for (const name of ['watching', 'overruled']) node.write(`${stopNotesFolder}/${name}.1000000`, '');
+    showUnits(node, { ...restarted, ...units });
+    return fallBack(node);
   }
 
-  test.each<[string, boolean, Facts]>([
-    ['has stayed down', false, { inactiveEnterAt: 4999 }],
-    ['has failed at a later start', true, { activeState: 'failed', inactiveEnterAt: 6001 }],
-    ['has a new job', true, { inactiveEnterAt: 4999, job: { id: 30, type: 'start' } }],
-  ])('if a stopped muster.service %s, the gate lets the daemons through: %s', (_, isLetThrough, muster) => {
-    const node = restartedNode({ [wantedTarget]: stopped, [musterServiceUnit]: muster });
-    expect(fallBack(node).orders.includes(stopAlone(...daemons))).toBe(!isLetThrough);
+  test.each<[string, boolean, Units]>([
+    ['it has stayed down', true, {}],
+    [
+      'it has failed at a later start',
+      false,
+      { [musterServiceUnit]: { activeState: 'failed', inactiveEnterAt: 6001 } },
+    ],
+    ['it has a new job', false, { [musterServiceUnit]: { ...downSinceStop, job: { id: 30, type: 'start' } } }],
+    ['the gate is older than the stop', false, { [gateUnit]: { ...restarted[gateUnit], inactiveExitAt: 10 } }],
+    ['an isolate has begun this watch', false, isolated],
+  ])('if %s, a stop of muster.service counts: %s', (_, counts, units) => {
+    const { orders } = watch({ [wantedTarget]: stopped, [musterServiceUnit]: downSinceStop, ...units });
+    expect(orders.includes(stopAlone(...daemons))).toBe(counts);
   });
 
-  test.each<[string, boolean, number]>([
-    ['before', true, 4000],
-    ['after', false, 5950],
-  ])('if muster.service has failed %s the end of the last watch, a stop of the cluster counts: %s', (_, counts, at) => {
-    const muster: Facts = { activeState: 'failed', inactiveEnterAt: at };
-    const node = restartedNode({ [musterWaitingTarget]: stopped, [musterServiceUnit]: muster, [pacemaker]: {} });
-    expect(fallBack(node).said.includes('because somebody has stopped it')).toBe(counts);
+  test.each<[string, boolean, Units]>([
+    ['muster.service has stayed down', true, {}],
+    [
+      'it has failed since the last watch',
+      false,
+      { [musterServiceUnit]: { activeState: 'failed', inactiveEnterAt: 5950 } },
+    ],
+    ['an isolate has begun this watch', false, isolated],
+  ])('if %s, a stop of the cluster counts: %s', (_, counts, units) => {
+    const { said } = watch({
+      [musterWaitingTarget]: stopped,
+      [pacemaker]: {},
+      [musterServiceUnit]: downSinceStop,
+      ...units,
+    });
+    expect(said.includes('because somebody has stopped it')).toBe(counts);
   });
 });

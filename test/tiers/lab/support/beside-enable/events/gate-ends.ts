@@ -132,12 +132,28 @@ function restartAfterStopOfMuster(unit: string): Event {
   };
 }
 
+/** The fallback takes a watch that begins within 5 s of the last one for a restart. */
+const isWatchLongOver = `[ $(($(date +%s) - $(date +%s -d "$(systemctl show -P InactiveEnterTimestamp muster-fallback)"))) -gt 6 ]`;
+
 const afterStopOfMuster: Life = {
   ...onDummies,
   title: 'a stop of muster.service',
   config: configFor(bootWaits),
   files: unitFiles({ 'muster.service.d/pause.conf': '[Service]\nRestartSec=1h\n' }),
-  events: [restartAfterStopOfMuster('muster-gate'), restartAfterStopOfMuster('muster-fallback')],
+  events: [
+    restartAfterStopOfMuster('muster-gate'),
+    restartAfterStopOfMuster('muster-fallback'),
+    {
+      title: 'does not outlast a later isolate, even if muster.service is masked',
+      steps: [
+        withMuster('systemctl mask --runtime muster; mv /etc/systemd/system/muster.service /run/muster.service'),
+        withMuster(`systemctl daemon-reload; ${until(isWatchLongOver)}`),
+        'systemctl isolate multi-user.target',
+      ],
+      wanted: 'up',
+      fallsBack: true,
+    },
+  ],
 };
 
 export const gateEndLives: readonly Life[] = [whileOpening, whileStarting, afterStopOfMuster];
