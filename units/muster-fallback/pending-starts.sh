@@ -97,7 +97,7 @@ restart_failed_sockets() {
   start_pending_units "$(find_pending_starts "$sockets")"
 }
 
-# Requests these units in the order of the list. Sets `stopped`.
+# Requests these units in the order of the list. Sets `stopped`, and `unstarted` for `mark_before_request`.
 start_pending_units() { # UNITS
   stopped=
   due=$(lines_of "$1")
@@ -111,10 +111,7 @@ start_pending_units() { # UNITS
   units=$(without "$stopped" "$units")
   [ -n "$units" ] || return 0
   printf 'requesting the parked units: %s\n' "$units"
-  # A stop of the cluster may end this script. The list must then show that this stop took the jobs.
-  # A queued unit that has run before, or that nothing pulls in, would get no further start.
   unstarted=$(show_each InactiveExitTimestampMonotonic "$units" | sed -n 's/ .*=0$//p')
-  add_queued "$(only "$unstarted" "$(listed_with 'enabled watched')")"
   # A unit that has failed again and again would be refused for its start limit, and that fails its trigger too.
   triggered=$(units_in "$(printf %s "$units" | tr ' ' '\n' | grep -E '\.(socket|path|automount)$')" Triggers)
   # shellcheck disable=SC2086
@@ -138,6 +135,7 @@ start_units() { # UNITS
   stop_units_overruled_by_services "$(without "$daemons" "$(only "$indispensable" "$1")")"
   find_stopped_wants "$(only "$1" "$daemons")"
   alone="$pulling $wanting_cluster"
+  mark_before_request "$1"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"
     return
@@ -151,6 +149,13 @@ start_units() { # UNITS
     fi
   done
   return "$refused"
+}
+
+# A stop of the cluster may end this script, and the list must then show that this stop took the jobs.
+# Call this as late as possible, because the stop of a marked unit without a job looks like that of the cluster.
+mark_before_request() { # UNITS
+  # A queued unit that has run before, or that nothing pulls in, would get no further start.
+  add_queued "$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")"
 }
 
 request_start() { # JOB_MODE UNITS

@@ -56,6 +56,20 @@ const stopsWhileUnparking: Life = {
       wanted: 'up',
       checks: [async muster => expect(await muster.journal()).not.toContain('Dependency failed')],
     },
+    {
+      title: 'that of a unit outlasts the stop of pacemaker before it',
+      steps: [
+        'rm -f /usr/sbin/systemctl',
+        ...bootInto(bootHasEnded),
+        withMuster('systemctl stop muster'),
+        musterHasEnded,
+        whileUnparking('stop pacemaker'),
+        withMuster('! systemctl start pacemaker'),
+        'systemctl stop pacemaker; systemctl stop app; systemctl start pacemaker',
+        withEnable('start', 'agent'),
+      ],
+      wanted: 'up',
+    },
   ],
 };
 
