@@ -13,9 +13,9 @@ was_stop_requested() {
 has_gate_hidden_stop_of_muster() {
   stopped_at=$(property muster-wanted.target ActiveExitTimestampMonotonic)
   read_note watching
-  [ -n "$note" ] && [ "${stopped_at:-0}" -gt "$note" ] && is_muster_down_since "$stopped_at" || return 1
+  [ -n "$note" ] && [ "${stopped_at:-0}" -gt "$note" ] || return 1
   gate_started_at=$(property "$gate" InactiveExitTimestampMonotonic)
-  [ "${gate_started_at:-0}" -gt "$stopped_at" ]
+  [ "${gate_started_at:-0}" -gt "$stopped_at" ] && is_muster_down_since "$stopped_at"
 }
 
 is_muster_down_since() { # TIME
@@ -130,7 +130,7 @@ overrule_stops_before_watch() {
   kills=$(property muster-fallback.service NRestarts) || return 1
   watched_since=$(property muster-fallback.service ActiveEnterTimestampMonotonic) || return 1
   read_note overruled
-  if [ -n "$note" ] && { [ "$kills" != 0 ] || has_muster_outlasted_watch || was_watch_restarted_alone; }; then
+  if [ -n "$note" ] && { [ "$kills" != 0 ] || was_watch_restarted || has_muster_outlasted_watch; }; then
     overruled_until=$note
     write_note restarted "$watched_since"
     return 0
@@ -139,7 +139,16 @@ overrule_stops_before_watch() {
   overrule_until "$watched_since"
 }
 
-# A restart by hand counts as no kill. But it finds a muster that has been running long enough to send a heartbeat.
+# In microseconds.
+max_restart_gap=1000000
+
+# A restart by hand counts as no kill. If a start of muster.service comes this soon, `was_started_by_hand` finds it.
+was_watch_restarted() {
+  last_watch_ended_at=$(property muster-fallback.service InactiveEnterTimestampMonotonic) || return 1
+  [ "$last_watch_ended_at" != 0 ] && [ $((watched_since - last_watch_ended_at)) -le "$max_restart_gap" ]
+}
+
+# After a longer gap, the new watch finds a muster that has been running long enough to send a heartbeat.
 has_muster_outlasted_watch() (
   read_heartbeat
   [ "${heartbeat%% *}" = alive ] && [ "$(property muster.service MainPID)" != 0 ] || return 1
@@ -147,14 +156,6 @@ has_muster_outlasted_watch() (
   [ "$(property muster.service ActiveState)" = activating ] || return 1
   [ "${heartbeat##* }" = "$(property muster.service InvocationID)" ]
 )
-
-# In microseconds. After a longer gap, an isolate has begun the watch.
-max_restart_gap=5000000
-
-was_watch_restarted_alone() {
-  last_watch_ended_at=$(property muster-fallback.service InactiveEnterTimestampMonotonic) || return 1
-  [ $((watched_since - last_watch_ended_at)) -le "$max_restart_gap" ] && is_muster_down_since "$last_watch_ended_at"
-}
 
 # Once a process of muster has stopped a daemon, any stop may be its own until that process has ended.
 overrule_own_stops() {

@@ -15,7 +15,7 @@ import {
   stopNotesFolder,
 } from '../../../src/system/muster-units.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
-import type { Machine, Run } from './support/machine.ts';
+import type { Machine, Properties, Run } from './support/machine.ts';
 import {
   active,
   daemons,
@@ -245,10 +245,11 @@ describe('after the gate has started the targets of muster again', () => {
   };
   const isolated: Units = { [fallbackUnit]: { inactiveEnterAt: 5900, activeEnterAt: 60_000 } };
 
-  function watch(units: Units): Run {
+  function watch(units: Units, muster: Properties = {}): Run {
     const node = waitingNode();
     for (const name of ['watching', 'overruled']) node.write(`${stopNotesFolder}/${name}.1000000`, '');
     showUnits(node, { ...restarted, ...units });
+    node.set(musterServiceUnit, muster);
     return fallBack(node);
   }
 
@@ -267,21 +268,13 @@ describe('after the gate has started the targets of muster again', () => {
     expect(orders.includes(stopAlone(...daemons))).toBe(counts);
   });
 
-  test.each<[string, boolean, Units]>([
-    ['muster.service has stayed down', true, {}],
-    [
-      'it has failed since the last watch',
-      false,
-      { [musterServiceUnit]: { activeState: 'failed', inactiveEnterAt: 5950 } },
-    ],
-    ['an isolate has begun this watch', false, isolated],
-  ])('if %s, a stop of the cluster counts: %s', (_, counts, units) => {
-    const { said } = watch({
-      [musterWaitingTarget]: stopped,
-      [pacemaker]: {},
-      [musterServiceUnit]: downSinceStop,
-      ...units,
-    });
+  test.each<[string, boolean, Units, Properties]>([
+    ['muster.service has stayed down', true, {}, {}],
+    ['systemd has restarted muster.service', true, {}, { InvocationID: 'new', NRestarts: 1 }],
+    ['somebody has started muster.service', false, {}, { InvocationID: 'new' }],
+    ['an isolate has begun this watch', false, isolated, {}],
+  ])('if %s, a stop of the cluster counts: %s', (_, counts, units, muster) => {
+    const { said } = watch({ [musterWaitingTarget]: stopped, [pacemaker]: {}, ...units }, muster);
     expect(said.includes('because somebody has stopped it')).toBe(counts);
   });
 });

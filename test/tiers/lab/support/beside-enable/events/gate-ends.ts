@@ -132,8 +132,8 @@ function restartAfterStopOfMuster(unit: string): Event {
   };
 }
 
-/** The fallback takes a watch that begins within 5 s of the last one for a restart. */
-const isWatchLongOver = `[ $(($(date +%s) - $(date +%s -d "$(systemctl show -P InactiveEnterTimestamp muster-fallback)"))) -gt 6 ]`;
+/** The fallback takes a watch that begins within a second of the last one for a restart. */
+const isWatchLongOver = `[ $(($(date +%s) - $(date +%s -d "$(systemctl show -P InactiveEnterTimestamp muster-fallback)"))) -gt 1 ]`;
 
 const afterStopOfMuster: Life = {
   ...onDummies,

@@ -68,7 +68,11 @@ function instructionsIn(phase: Phase): Life {
     config: configFor(phase),
     units: [...cluster, 'app.service'],
     site: { 'retired.service': app },
-    files: unitFiles({ 'app.service': app, 'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }) }),
+    files: unitFiles({
+      'app.service': app,
+      'maintenance.service': oneshot({ unit: ['Conflicts=pacemaker.service'] }),
+      'muster.service.d/pause.conf': `[Service]\nExecStartPre=/bin/sh -c '${until('[ ! -e /run/pause ]')}'\n`,
+    }),
     events: [
       {
         title: 'systemctl disable --now of a unit, and then the SAN',
@@ -109,6 +113,23 @@ function instructionsIn(phase: Phase): Life {
       {
         title: 'such a start, a restart of the fallback, and then the SAN',
         steps: [...bootInto(phase), 'systemctl start maintenance', restartFallbackIfRunning, sanReturns],
+        ...onlyPacemakerStops,
+        checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
+      },
+      {
+        title: 'such a start while muster restarts, a restart of the fallback, and then the SAN',
+        steps: [
+          ...bootInto(phase),
+          withMuster(
+            `touch /run/pause; ${signal('KILL')}; ${until('systemctl show -P SubState muster | grep -qx start-pre')}`,
+          ),
+          'systemctl start maintenance',
+          restartFallbackIfRunning,
+          withMuster(
+            `${until('ls /run/muster/stops | grep -q restarted || ! systemctl -q is-active muster-fallback')}; rm /run/pause`,
+          ),
+          sanReturns,
+        ],
         ...onlyPacemakerStops,
         checks: [neverStarts('pacemaker.service'), startInOrder('maintenance')],
       },
