@@ -152,13 +152,17 @@ open_gate() {
   with_retries systemctl stop --no-block --job-mode=ignore-dependencies muster-boot.target "$gate" 2>/dev/null
 }
 
+# Fails if somebody has stopped the cluster meanwhile.
 let_through() {
   request_all
-  # A stop of pacemaker has left corosync its job.
-  is_decision_in_force || park_gated_jobs 'follows wants'
+  if ! is_decision_in_force; then
+    leave_down follows
+    return 1
+  fi
   # corosync waits for the rejoin guard, whose own mount may never come.
   if has_job var-lib-muster.mount; then stop_alone muster-guard.service; fi
   open_gate
+  return 0
 }
 
 # The units that have lost their job stay on the list for the next start of pacemaker.
@@ -171,12 +175,14 @@ let_remaining_jobs_through() {
 # The cluster stays down. The units with these roles start, as they do on a disabled node. They stay on the list,
 # because they may fail without the cluster.
 leave_down() { # ROLES
+  stop_before_decision=
   park_gated_jobs 'follows wants'
   open_gate
   [ -e "$parked" ] || return 0
   park_stopped_jobs
   wanting_cluster=$(listed_with 'wants( .*)?')
   start_pending "($1)( late)?( enabled)?( watched)?"
+  wanting_cluster=
   mark_queued "($1)( late)?"
 }
 

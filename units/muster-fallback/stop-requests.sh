@@ -142,13 +142,16 @@ overrule_stops_before_watch() {
 # In microseconds.
 max_restart_gap=1000000
 
-# A restart by hand counts as no kill. If a start of muster.service comes this soon, `was_started_by_hand` finds it.
+# A restart by hand counts as no kill. Only a start of muster.service can begin a new watch as soon.
 was_watch_restarted() {
   last_watch_ended_at=$(property muster-fallback.service InactiveEnterTimestampMonotonic) || return 1
-  [ "$last_watch_ended_at" != 0 ] && [ $((watched_since - last_watch_ended_at)) -le "$max_restart_gap" ]
+  [ "$last_watch_ended_at" != 0 ] && [ $((watched_since - last_watch_ended_at)) -le "$max_restart_gap" ] || return 1
+  [ "$(property muster.service NRestarts)" = 0 ] || return 0
+  read_facts "$(show_each "$fact_names" muster.service)"
+  [ -z "$job_id" ] && [ "$inactive_exit" -le "$last_watch_ended_at" ]
 }
 
-# After a longer gap, the new watch finds a muster that has been running long enough to send a heartbeat.
+# Any other restart finds a muster that has been running long enough to send a heartbeat.
 has_muster_outlasted_watch() (
   read_heartbeat
   [ "${heartbeat%% *}" = alive ] && [ "$(property muster.service MainPID)" != 0 ] || return 1

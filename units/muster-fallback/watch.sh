@@ -1,5 +1,7 @@
 # Follows muster, and steps in if it cannot run.
 
+has_left_down='the fallback has left the cluster down on this node because'
+
 fall_back() { # REASON
   if is_gate_ending; then return 0; fi
   leave_to_next_start
@@ -9,7 +11,7 @@ fall_back() { # REASON
   # Each further invocation of muster would start this unit again, and hide its failure.
   if is_muster_starting; then with_retries systemctl stop --no-block muster.service; fi
   if [ -n "$left_down" ]; then
-    message="$1, and the fallback has left the cluster down on this node because $left_down"
+    message="$1, and $has_left_down $left_down"
     leave_down follows
     { mkdir -p "${login_message%/*}" && printf '%s.\n' "$message" >"$login_message"; } 2>/dev/null
   elif [ -n "$only_corosync" ] || may_only_corosync_start; then
@@ -21,7 +23,7 @@ fall_back() { # REASON
     rm -f "$login_message"
     message="$1, so systemd has started the enabled cluster without waiting for any prerequisite"
     if is_in_cluster; then message="$1, so systemd has started the remaining units"; fi
-    let_through
+    let_through || message="$1, and $has_left_down somebody has stopped it"
     # muster-catch-up.service has left these units to the run.
     if cluster_is is_active; then request beyond; fi
   fi

@@ -160,11 +160,21 @@ describe('an instruction between the decision and the request', () => {
   test.each([
     { what: 'a stop', instruction: stopCluster },
     { what: 'a stop that waits for a hanging muster', instruction: queueStop },
-  ])('after $what no request follows, and the waiting unit stays parked', ({ instruction }) => {
-    const node = parkedNode('a.service needs');
+  ])('after $what, only the units that do not need the cluster start', ({ instruction }) => {
+    const node = parkedNode('a.service needs enabled watched', 'log.service follows');
+    node.set(stopMarkerName('a.service'), active);
     node.beforeCommand('reset-failed', () => instruction(node));
-    expect(fallBack(node).started).toEqual([]);
-    expect(node.lines(listPath)).toContain('a.service needs');
+    const { started, said } = fallBack(node);
+    expect(started).toEqual(['log.service']);
+    expect(said).toContain('because somebody has stopped it');
+    expect(node.lines(listPath)).toContain('a.service needs enabled watched');
+  });
+
+  test('those units also start if the cluster was to stay down anyway', () => {
+    const node = parkedNode('log.service follows');
+    node.environment['MUSTER_HOLDS'] = 'always';
+    queueStop(node);
+    expect(fallBack(node).started).toEqual(['log.service']);
   });
 
   test('after a stop of pacemaker, corosync loses its job before the gate opens', () => {

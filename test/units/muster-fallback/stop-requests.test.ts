@@ -272,6 +272,8 @@ describe('after the gate has started the targets of muster again', () => {
     ['muster.service has stayed down', true, {}, {}],
     ['systemd has restarted muster.service', true, {}, { InvocationID: 'new', NRestarts: 1 }],
     ['somebody has started muster.service', false, {}, { InvocationID: 'new' }],
+    ['a start of muster.service still waits', false, {}, { Job: '30' }],
+    ['that start has failed at once', false, {}, { InactiveExitTimestampMonotonic: 5_950_000 }],
     ['an isolate has begun this watch', false, isolated, {}],
   ])('if %s, a stop of the cluster counts: %s', (_, counts, units, muster) => {
     const { said } = watch({ [musterWaitingTarget]: stopped, [pacemaker]: {}, ...units }, muster);

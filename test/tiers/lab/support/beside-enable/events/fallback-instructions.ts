@@ -100,6 +100,8 @@ const conflicts: Life = {
   ],
 };
 
+const namesStop = 'because somebody has stopped it';
+
 const stops: Life = {
   ...damagedNode,
   title: 'a stop and then a damaged program',
@@ -124,6 +126,7 @@ const stops: Life = {
       steps: [...repairAndPark, stopClusterBefore('reset-failed'), breakMuster, withEnable('stop', 'corosync')],
       wanted: 'down',
       fallsBack: true,
+      fallbackMessage: namesStop,
       checks: [neverStarts('corosync.service'), repeatsNoStop],
     },
     {
@@ -137,12 +140,14 @@ const stops: Life = {
       ],
       wanted: 'down',
       fallsBack: true,
+      fallbackMessage: namesStop,
     },
     {
       title: 'the next start brings the waiting units',
       steps: ['systemctl start pacemaker', withEnable('start', 'requires')],
       wanted: 'up',
       fallsBack: true,
+      fallbackMessage: namesStop,
     },
   ],
 };
