@@ -142,7 +142,7 @@ overrule_stops_before_watch() {
 # In microseconds.
 max_restart_gap=1000000
 
-# A restart by hand counts as no kill. Only a start of muster.service can begin a new watch as soon.
+# systemd does not count a restart by hand, so this takes a short gap for one, unless somebody has started muster.service.
 was_watch_restarted() {
   last_watch_ended_at=$(property muster-fallback.service InactiveEnterTimestampMonotonic) || return 1
   [ "$last_watch_ended_at" != 0 ] && [ $((watched_since - last_watch_ended_at)) -le "$max_restart_gap" ] || return 1
@@ -151,7 +151,7 @@ was_watch_restarted() {
   [ -z "$job_id" ] && [ "$inactive_exit" -le "$last_watch_ended_at" ]
 }
 
-# Any other restart finds a muster that has been running long enough to send a heartbeat.
+# A restart of the watch also shows in a muster that has been running long enough to send a heartbeat.
 has_muster_outlasted_watch() (
   read_heartbeat
   [ "${heartbeat%% *}" = alive ] && [ "$(property muster.service MainPID)" != 0 ] || return 1
