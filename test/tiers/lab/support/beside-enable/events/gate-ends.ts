@@ -116,13 +116,14 @@ const whileStarting: Life = {
 
 /** muster writes no last heartbeat, and the fallback gets no poll before the restart. */
 function restartAfterStopOfMuster(unit: string): Event {
+  const run = `systemctl show -P InvocationID ${unit}`;
   return {
     title: `outlasts a restart of ${unit}`,
     steps: [
       ...bootInto(bootWaits),
       withMuster('systemctl kill -s STOP muster-fallback'),
       withMuster(`${kill} muster; systemctl stop muster; ${isIn('muster-wanted.target', 'inactive')}`),
-      withMuster(`systemctl try-restart --no-block ${unit}; ${until('systemctl -q is-active muster-wanted.target')}`),
+      withMuster(`old=$(${run}); systemctl restart --no-block ${unit}; ${until(`[ "$(${run})" != "$old" ]`)}`),
       withMuster('systemctl kill -s CONT muster-fallback'),
       musterHasEnded,
       withEnable('stop', 'pacemaker', 'corosync'),
