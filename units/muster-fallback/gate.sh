@@ -24,10 +24,15 @@ start_daemon_markers() {
   start_stop_markers "$(with_stopped_marker "$(only "$(with_waiting_start)" "$daemons")")"
 }
 
-# A request wins once muster has begun to listen. It is tested last, because a stop of the daemons would cancel it.
+# The request is tested last, because a stop of the daemons would cancel it.
 may_park() {
   has_job "$gate" && ! is_in_cluster || return 1
-  [ ! -e "$folder/boot-waits.$boot" ] || ! is_active muster-requested.target
+  ! would_request_win || ! is_active muster-requested.target
+}
+
+# A timer may have sent a request that comes before muster listens, unless it follows somebody's stop.
+would_request_win() {
+  [ -e "$folder/boot-waits.$boot" ] || is_stopped muster-waiting.target || has_stop_job muster-waiting.target
 }
 
 has_new_request() {

@@ -1,7 +1,5 @@
 # Follows muster, and steps in if it cannot run.
 
-has_left_down='the fallback has left the cluster down on this node because'
-
 fall_back() { # REASON
   if is_gate_ending; then return 0; fi
   leave_to_next_start
@@ -10,20 +8,18 @@ fall_back() { # REASON
   left_down=$(why_left_down)
   # Each further invocation of muster would start this unit again, and hide its failure.
   if is_muster_starting; then with_retries systemctl stop --no-block muster.service; fi
+  rm -f "$login_message"
   if [ -n "$left_down" ]; then
-    message="$1, and $has_left_down $left_down"
     leave_down follows
-    { mkdir -p "${login_message%/*}" && printf '%s.\n' "$message" >"$login_message"; } 2>/dev/null
+    report_left_down "$1" "$left_down"
   elif [ -n "$only_corosync" ] || may_only_corosync_start; then
-    rm -f "$login_message"
     message="$1, so systemd has started corosync without waiting for any prerequisite"
     message="$message; pacemaker stays down because somebody has stopped a unit that it requires"
     let_remaining_jobs_through
   else
-    rm -f "$login_message"
     message="$1, so systemd has started the enabled cluster without waiting for any prerequisite"
     if is_in_cluster; then message="$1, so systemd has started the remaining units"; fi
-    let_through || message="$1, and $has_left_down somebody has stopped it"
+    let_through || report_left_down "$1" 'somebody has stopped it'
     # muster-catch-up.service has left these units to the run.
     if cluster_is is_active; then request beyond; fi
   fi
@@ -34,6 +30,16 @@ fall_back() { # REASON
   # shellcheck disable=SC2016
   timeout 2 sh -c 'printf "muster: %s; see: journalctl -b -u muster\r\n" "$1" >"$2"' sh "$message" "$root/dev/console" 2>/dev/null
   exit 1
+}
+
+# Sets `message`. Somebody may have started the cluster while the script was parking it.
+report_left_down() { # REASON CAUSE
+  if is_active muster-requested.target && cluster_is is_up_or_queued; then
+    message="$1, and somebody has started the cluster"
+    return
+  fi
+  message="$1, and the fallback has left the cluster down on this node because $2"
+  { mkdir -p "${login_message%/*}" && printf '%s.\n' "$message" >"$login_message"; } 2>/dev/null
 }
 
 read_heartbeat() {

@@ -22,6 +22,7 @@ import {
   musterEnds,
   musterRuns,
   openedAt,
+  opening,
   parkedNode,
   queued,
   sysinitId,
@@ -42,6 +43,14 @@ test('it outlasts the stop and start with which `muster up` takes over', () => {
   musterEnds(node);
   node.at(2, () => musterRuns(node, 2));
   expect(node.run('watch', { seconds: 4 })).toMatchObject({ status: 'still runs', orders: [] });
+});
+
+test('a start that follows a stop keeps its jobs, even if muster has not listened yet', () => {
+  const node = waitingNode();
+  musterEnds(node);
+  node.set(musterWaitingTarget, inactive);
+  node.beforeCommand('start', () => node.set(startRequestedTarget, active));
+  expect(node.run('watch').orders.filter(order => order.startsWith('stop '))).toEqual([opening]);
 });
 
 test('it leaves the parked units to a running muster-unpark.service', () => {

@@ -24,8 +24,10 @@ import {
   musterExits,
   opening,
   parkedNode,
+  queued,
   startMarkers,
   stopAlone,
+  sysinitId,
   waitingNode,
   wantedTarget,
 } from './support/scenes.ts';
@@ -167,7 +169,39 @@ describe('an instruction between the decision and the request', () => {
     const { started, said } = fallBack(node);
     expect(started).toEqual(['log.service']);
     expect(said).toContain('because somebody has stopped it');
+    expect(node.read(loginMessage)).toContain('because somebody has stopped it.');
     expect(node.lines(listPath)).toContain('a.service needs enabled watched');
+  });
+
+  test('after a stop between single requests, the remaining units stay parked or start without the cluster', () => {
+    const remaining = ['x.service needs', 'y.service needs enabled watched'];
+    const node = parkedNode('a.service needs', ...remaining, 'log.service follows enabled watched');
+    node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
+    node.set('stopped.service', { WantedBy: 'a.service' });
+    node.set(corosync, { ConsistsOf: startRequestedTarget });
+    for (const unit of ['y.service', 'log.service']) node.set(stopMarkerName(unit), active);
+    node.beforeCommand('start', () => stopCluster(node));
+    expect(fallBack(node).started).toEqual([corosync, 'log.service']);
+    expect(node.lines(listPath)).toEqual(expect.arrayContaining(remaining));
+  });
+
+  test.each([
+    { what: 'a stop', instruction: stopCluster },
+    { what: 'a stop that waits for a hanging muster', instruction: queueStop },
+  ])('a start right after $what keeps its jobs, even before muster listens', ({ instruction }) => {
+    const node = waitingNode('a.service needs');
+    node.beforeQueryOf('a.service', () => {
+      instruction(node);
+      node.set(pacemaker, inactive);
+    });
+    node.beforeCommand('start', () => {
+      node.set(startRequestedTarget, active);
+      node.set(pacemaker, queued);
+    });
+    const { orders, said } = fallBack(node);
+    expect(orders.filter(order => order.startsWith('stop '))).toEqual([opening]);
+    expect(said).toContain('and somebody has started the cluster;');
+    expect(node.has(loginMessage)).toBe(false);
   });
 
   test('those units also start if the cluster was to stay down anyway', () => {

@@ -4,6 +4,7 @@ import { executable } from '../../../../../harnesses/lab/lab-node.ts';
 import { hasState, neverStarts, startInOrder, startsOnce } from '../checks.ts';
 import { breakMuster, repairMuster } from '../fault-steps.ts';
 import {
+  boot,
   bootAndPark,
   debian11To13,
   parksSoon,
@@ -16,18 +17,22 @@ import {
 } from '../life.ts';
 import { onlyPacemakerStops } from '../node-state.ts';
 import { oneshot, unitFiles } from '../unit-texts.ts';
-import { afterCluster, until, withEnable } from '../waiting-unit-steps.ts';
+import { afterCluster, isIn, musterHasEnded, until, withEnable } from '../waiting-unit-steps.ts';
 import { conflictsOfPacemaker, mountStartsScan, runsTransientJob } from './conflict.ts';
+import { program } from './fallback.ts';
 import { unitsWantedByDaemons } from './parked-dependencies.ts';
 import { requirementsOfPacemaker, untilMarkerIsWanted, untilStoreIsDown } from './stopped-requirement.ts';
 
-function stopClusterBefore(call: string): Step {
+/** Gives the instruction once, right before this call of the fallback for corosync. */
+function instructBefore(call: string, instruction: string): Step {
   const script = `#!/bin/sh
-case $* in ${call}*corosync*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl stop corosync ;; esac
+case $* in ${call}*corosync*) rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl ${instruction} ;; esac
 exec /bin/systemctl "$@"
 `;
   return withMuster(node => node.write('/usr/sbin/systemctl', script, 0o755));
 }
+
+const stopClusterBefore = (call: string): Step => instructBefore(call, 'stop corosync');
 
 /** A kill could keep the fallback from repeating a stop. */
 const repeatsNoStop: Check = async muster =>
@@ -152,6 +157,64 @@ const stops: Life = {
   ],
 };
 
+const singleRequests: Life = {
+  ...damagedNode,
+  title: 'single requests of the fallback',
+  site: {
+    'cache.service': afterCluster(),
+    'web.service': afterCluster('Wants=cache.service'),
+    'after.service': afterCluster(),
+    'requires.service': afterCluster('Requires=pacemaker.service'),
+  },
+  events: [
+    {
+      title: 'a stop between them keeps no other unit down',
+      steps: [
+        ...repairAndPark,
+        'systemctl stop cache',
+        stopClusterBefore('start*--job-mode=fail'),
+        breakMuster,
+        withEnable('stop', 'corosync'),
+      ],
+      wanted: 'down',
+      fallsBack: true,
+      fallbackMessage: namesStop,
+      checks: [hasState('after.service', 'active')],
+    },
+    {
+      title: 'the next start brings the rest',
+      steps: ['systemctl start pacemaker', withEnable('start', 'requires')],
+      wanted: 'up',
+      fallsBack: true,
+      fallbackMessage: namesStop,
+      checks: [hasState('requires.service', 'active'), neverStarts('cache.service')],
+    },
+  ],
+};
+
+const stopAndStart: Life = {
+  ...damagedNode,
+  title: 'a stop and a start without the program',
+  site: { 'after.service': afterCluster() },
+  events: [
+    {
+      title: 'the start wins although it comes just before parking',
+      steps: [
+        withMuster(`rm ${program}`),
+        instructBefore('start*parked-by-muster@', 'start --no-block pacemaker'),
+        boot,
+        withMuster(isIn('muster', 'failed')),
+        withEnable('start', 'multi-user.target'),
+        'systemctl stop pacemaker',
+        withEnable('start', 'pacemaker'),
+        musterHasEnded,
+      ],
+      wanted: 'up',
+      checks: [startInOrder('corosync', 'pacemaker')],
+    },
+  ],
+};
+
 const keepsOrder = startInOrder('corosync', 'locks', 'volumes', 'pacemaker', 'app');
 
 const stoppedWants: Life = {
@@ -231,6 +294,8 @@ const partlyPulledIn: Life = {
 export const instructionLives: readonly Life[] = [
   conflicts,
   stops,
+  singleRequests,
+  stopAndStart,
   stoppedWants,
   refusedBesideStoppedWant,
   partlyPulledIn,
