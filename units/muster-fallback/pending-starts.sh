@@ -135,6 +135,11 @@ start_units() { # UNITS
   stop_units_overruled_by_services "$(without "$daemons" "$(only "$indispensable" "$1")")"
   find_stopped_wants "$(only "$1" "$daemons")"
   alone="$pulling $wanting_cluster"
+  if ! may_request; then
+    stopped="$stopped $1"
+    return 1
+  fi
+  mark_before_request "$1"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"
     return
@@ -150,20 +155,19 @@ start_units() { # UNITS
   return "$refused"
 }
 
+may_request() {
+  is_followed_start_in_force && is_decision_in_force
+}
+
 # A stop of the cluster may end this script, and the list must then show that this stop took the jobs.
 # Call this as late as possible, because the stop of a marked unit without a job looks like that of the cluster.
 mark_before_request() { # UNITS
   # A queued unit that has run before, or that nothing pulls in, would get no further start.
-  to_mark=$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")
-  [ -z "$to_mark" ] || add_queued "$to_mark"
+  add_queued "$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")"
 }
 
 request_start() { # JOB_MODE UNITS
-  if ! is_followed_start_in_force || ! is_decision_in_force; then
-    stopped="$stopped $2"
-    return 1
-  fi
-  mark_before_request "$2"
+  may_request || return 1
   transaction=
   trap repeat_crossed_stops_and_end TERM
   if [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then

@@ -40,7 +40,11 @@ const wrappers = new Map<string, Wrapper>(
     taskset: { operands: 1 },
     time: {},
     timeout: { optionsWithValue: '-k -s --kill-after --signal', operands: 1 },
-    unshare: { optionsWithValue: '-S -G -w --setuid --setgid --wd --propagation' },
+    // With a file, as in `--net=/run/netns/ha`, it creates a namespace that outlasts the command.
+    unshare: {
+      optionsWithValue: '-S -G -w --setuid --setgid --wd --propagation',
+      onlyWith: /^(?!.*--(net|mount|uts|ipc|pid|user|cgroup|time)=)/,
+    },
   }),
 );
 

@@ -37,6 +37,7 @@ test.each([
   ['chrt -r -p 99 812', false],
   ['taskset -pc 0 812', false],
   ['ip link set eth0 up', false],
+  ['unshare --net=/run/netns/ha true', false],
 ])('`%s` only waits, tests or logs: %s', (line, expected) => {
   expect(isWaitTestOrLogCommand(stripWrapperCommands(line.split(' ')))).toBe(expected);
 });
