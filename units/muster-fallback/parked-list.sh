@@ -95,6 +95,13 @@ add_queued() { # UNITS
   done <"$parked" | save_list
 }
 
+remove_queued() { # UNITS
+  while read -r unit words; do
+    if has_word "$1" "$unit"; then words=${words% queued}; fi
+    printf '%s %s\n' "$unit" "$words"
+  done <"$parked" | save_list
+}
+
 # The units beyond a target of the boot are left to `catch_up`, because no order would make them wait for the daemons.
 request_all() {
   restart_failed_sockets

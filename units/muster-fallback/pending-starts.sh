@@ -142,15 +142,24 @@ start_units() { # UNITS
   mark_before_request "$1"
   if [ "$(without "$alone" "$1")" = "$1" ]; then
     request_start fail "$1"
-    return
+  else
+    request_one_by_one "$1"
   fi
-  refused=0
-  for unit in $1; do
-    if ! has_word "$alone" "$unit"; then
-      request_start fail "$unit" || refused=1
-    elif has_requirements "$unit" "$1"; then
-      request_start ignore-requirements "$unit" || refused=1
+}
+
+request_one_by_one() { # UNITS
+  all_requested=$1 refused=0
+  # shellcheck disable=SC2086
+  set -- $1
+  while [ $# -gt 0 ]; do
+    job_mode=fail
+    if has_word "$alone" "$1"; then job_mode=$(has_requirements "$1" "$all_requested" && echo ignore-requirements); fi
+    if ! may_request; then
+      keep_parked "$*"
+      return 1
     fi
+    [ -z "$job_mode" ] || request_start "$job_mode" "$1" || refused=1
+    shift
   done
   return "$refused"
 }
@@ -163,11 +172,18 @@ may_request() {
 # Call this as late as possible, because the stop of a marked unit without a job looks like that of the cluster.
 mark_before_request() { # UNITS
   # A queued unit that has run before, or that nothing pulls in, would get no further start.
-  add_queued "$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")"
+  marked_early=$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")
+  add_queued "$marked_early"
+}
+
+# An earlier request may have pulled one of these units in. If the stop has taken that job, `park_stopped_jobs` parks it.
+keep_parked() { # UNREQUESTED_UNITS
+  jobless_before_stop=$(without "$(with_marker_reached_by_stop "$(only "$(watched_units)" "$1")")" "$1")
+  stopped="$stopped $jobless_before_stop"
+  remove_queued "$(only "$marked_early" "$jobless_before_stop")"
 }
 
 request_start() { # JOB_MODE UNITS
-  may_request || return 1
   transaction=
   trap repeat_crossed_stops_and_end TERM
   if [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then

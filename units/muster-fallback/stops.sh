@@ -18,6 +18,12 @@ with_stopped_marker() { # UNITS
     sed -n '/Job=[1-9]/d; /LoadState=loaded/ s/^parked-by-muster@\([^ ]*\)\.target .*ActiveState=inactive.*/\1/p'
 }
 
+# Unlike `with_stopped_marker`, this also counts a stop that is still queued.
+with_marker_reached_by_stop() { # UNITS
+  show_each ActiveState,Job "$(stop_marker_names "$1")" |
+    sed -nE '/Job=[1-9]|=inactive/ s/^parked-by-muster@([^ ]*)\.target .*/\1/p'
+}
+
 watched_units() {
   cat "$folder/watched.$boot" 2>/dev/null
   listed_with '.* watched.*'

@@ -34,7 +34,7 @@ fall_back() { # REASON
 
 # Sets `message`. Somebody may have started the cluster while the script was parking it.
 report_left_down() { # REASON CAUSE
-  if is_active muster-requested.target && cluster_is is_up_or_queued; then
+  if is_active muster-requested.target && { is_up_or_queued corosync.service || cluster_is is_up_or_queued; }; then
     message="$1, and somebody has started the cluster"
     return
   fi

@@ -173,22 +173,52 @@ describe('an instruction between the decision and the request', () => {
     expect(node.lines(listPath)).toContain('a.service needs enabled watched');
   });
 
-  test('after a stop between single requests, the remaining units stay parked or start without the cluster', () => {
-    const remaining = ['x.service needs', 'y.service needs enabled watched'];
-    const node = parkedNode('a.service needs', ...remaining, 'log.service follows enabled watched');
-    node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
-    node.set('stopped.service', { WantedBy: 'a.service' });
-    node.set(corosync, { ConsistsOf: startRequestedTarget });
-    for (const unit of ['y.service', 'log.service']) node.set(stopMarkerName(unit), active);
-    node.beforeCommand('start', () => stopCluster(node));
-    expect(fallBack(node).started).toEqual([corosync, 'log.service']);
-    expect(node.lines(listPath)).toEqual(expect.arrayContaining(remaining));
+  describe('with a request for each unit, because a.service wants a stopped one', () => {
+    function parkedBesideStoppedUnit(...lines: string[]): Machine {
+      const node = parkedNode('a.service needs', ...lines);
+      node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
+      node.set('stopped.service', { WantedBy: 'a.service' });
+      node.set('a.service', { Requires: pacemaker });
+      node.set(corosync, { ConsistsOf: startRequestedTarget });
+      for (const line of lines) node.set(stopMarkerName(line.replace(/ .*/, '')), active);
+      return node;
+    }
+
+    test.each([
+      { call: 'reset-failed', requested: [] },
+      { call: 'start', requested: [corosync] },
+    ] as const)(
+      'after a stop before $call, the rest stays parked or starts without the cluster',
+      ({ call, requested }) => {
+        const node = parkedBesideStoppedUnit('b.service needs enabled watched', 'log.service follows enabled watched');
+        node.beforeCommand(call, () => stopCluster(node));
+        expect(fallBack(node).started).toEqual([...requested, 'log.service']);
+        expect(node.lines(listPath)).toEqual(
+          expect.arrayContaining(['a.service needs', 'b.service needs enabled watched']),
+        );
+      },
+    );
+
+    test.each(['enabled watched', 'watched'])(
+      'the stop of the cluster is not taken for that of a unit that an earlier request has pulled in (%s)',
+      flags => {
+        const node = parkedBesideStoppedUnit(`b.service needs ${flags}`);
+        node.set(pacemaker, { RequiredBy: 'b.service' });
+        node.beforeCommand('start', () => {
+          stopCluster(node);
+          node.set(stopMarkerName('b.service'), { ...inactive, ActiveExitTimestampMonotonic: 120_000_001 });
+        });
+        expect(fallBack(node).orders).toContain(startMarkers('b.service'));
+        expect(node.lines(listPath)).toContain(`b.service needs ${flags}`);
+      },
+    );
   });
 
   test.each([
-    { what: 'a stop', instruction: stopCluster },
-    { what: 'a stop that waits for a hanging muster', instruction: queueStop },
-  ])('a start right after $what keeps its jobs, even before muster listens', ({ instruction }) => {
+    { what: 'a stop', instruction: stopCluster, daemon: pacemaker },
+    { what: 'a stop', instruction: stopCluster, daemon: corosync },
+    { what: 'a stop that waits for a hanging muster', instruction: queueStop, daemon: pacemaker },
+  ])('a start of $daemon right after $what keeps its job, even before muster listens', ({ instruction, daemon }) => {
     const node = waitingNode('a.service needs');
     node.beforeQueryOf('a.service', () => {
       instruction(node);
@@ -196,7 +226,7 @@ describe('an instruction between the decision and the request', () => {
     });
     node.beforeCommand('start', () => {
       node.set(startRequestedTarget, active);
-      node.set(pacemaker, queued);
+      node.set(daemon, queued);
     });
     const { orders, said } = fallBack(node);
     expect(orders.filter(order => order.startsWith('stop '))).toEqual([opening]);
