@@ -43,7 +43,7 @@ const wrappers = new Map<string, Wrapper>(
     // With a file, as in `--net=/run/netns/ha`, it creates a namespace that outlasts the command.
     unshare: {
       optionsWithValue: '-S -G -w --setuid --setgid --wd --propagation',
-      onlyWith: /^(?!.*--(net|mount|uts|ipc|pid|user|cgroup|time)=)/,
+      onlyWith: /^(?!(-\S+ )*--(net|mount|uts|ipc|pid|user|cgroup|time)=)/,
     },
   }),
 );

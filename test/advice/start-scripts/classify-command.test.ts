@@ -18,6 +18,7 @@ test.each([
   ['nsenter -t 1 -m -- unshare --propagation slave -m systemctl start corosync', ['corosync.service']],
   ['runuser -u root -- setpriv --regid haclient --clear-groups systemctl start corosync', ['corosync.service']],
   ['runuser systemctl start corosync', []],
+  ['unshare -m runuser --user=root systemctl start corosync', ['corosync.service']],
   ['systemctl enable --now corosync', ['corosync.service']],
   ['systemctl enable corosync', []],
   ['pcs cluster start n1', ['corosync.service', 'pacemaker.service']],
