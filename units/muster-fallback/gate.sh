@@ -32,7 +32,9 @@ may_park() {
 
 # A timer may have sent a request that comes before muster listens, unless it follows somebody's stop.
 would_request_win() {
-  [ -e "$folder/boot-waits.$boot" ] || is_stopped muster-waiting.target || has_stop_job muster-waiting.target
+  if [ -e "$folder/boot-waits.$boot" ] || is_stopped muster-waiting.target; then return 0; fi
+  # The stop of the target waits for that of a muster that hangs.
+  has_stop_job muster-waiting.target && [ -z "$(why_held)" ]
 }
 
 has_new_request() {

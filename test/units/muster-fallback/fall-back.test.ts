@@ -234,7 +234,17 @@ describe('an instruction between the decision and the request', () => {
     expect(node.has(loginMessage)).toBe(false);
   });
 
-  test('those units also start if the cluster was to stay down anyway', () => {
+  test('a request passes no hold while the stop before it is still queued', () => {
+    const node = waitingNode('a.service needs');
+    node.environment['MUSTER_HOLDS'] = 'always';
+    queueStop(node);
+    node.set(startRequestedTarget, active);
+    const { orders, said } = fallBack(node);
+    expect(orders).toContain(stopAlone(...daemons));
+    expect(said).toContain('because the file has fallback: hold');
+  });
+
+  test('the units that do not need the cluster also start if it was to stay down anyway', () => {
     const node = parkedNode('log.service follows');
     node.environment['MUSTER_HOLDS'] = 'always';
     queueStop(node);

@@ -105,7 +105,12 @@ const conflicts: Life = {
   ],
 };
 
-const namesStop = 'because somebody has stopped it';
+const toldOfStop = { fallsBack: true, fallbackMessage: 'because somebody has stopped it' } as const;
+const stopAtRequest: readonly Step[] = [
+  stopClusterBefore('start*--job-mode=fail'),
+  breakMuster,
+  withEnable('stop', 'corosync'),
+];
 
 const stops: Life = {
   ...damagedNode,
@@ -130,29 +135,20 @@ const stops: Life = {
       title: 'a stop after the fallback has chosen the units keeps it from its request',
       steps: [...repairAndPark, stopClusterBefore('reset-failed'), breakMuster, withEnable('stop', 'corosync')],
       wanted: 'down',
-      fallsBack: true,
-      fallbackMessage: namesStop,
+      ...toldOfStop,
       checks: [neverStarts('corosync.service'), repeatsNoStop],
     },
     {
       title: 'a stop right before the request of the fallback wins',
-      steps: [
-        'rm -f /usr/sbin/systemctl',
-        ...repairAndPark,
-        stopClusterBefore('start*--job-mode=fail'),
-        breakMuster,
-        withEnable('stop', 'corosync'),
-      ],
+      steps: ['rm -f /usr/sbin/systemctl', ...repairAndPark, ...stopAtRequest],
       wanted: 'down',
-      fallsBack: true,
-      fallbackMessage: namesStop,
+      ...toldOfStop,
     },
     {
       title: 'the next start brings the waiting units',
       steps: ['systemctl start pacemaker', withEnable('start', 'requires')],
       wanted: 'up',
-      fallsBack: true,
-      fallbackMessage: namesStop,
+      ...toldOfStop,
     },
   ],
 };
@@ -169,24 +165,16 @@ const singleRequests: Life = {
   events: [
     {
       title: 'a stop between them keeps no other unit down',
-      steps: [
-        ...repairAndPark,
-        'systemctl stop cache',
-        stopClusterBefore('start*--job-mode=fail'),
-        breakMuster,
-        withEnable('stop', 'corosync'),
-      ],
+      steps: [...repairAndPark, 'systemctl stop cache', ...stopAtRequest],
       wanted: 'down',
-      fallsBack: true,
-      fallbackMessage: namesStop,
+      ...toldOfStop,
       checks: [hasState('after.service', 'active')],
     },
     {
       title: 'the next start brings the rest',
       steps: ['systemctl start pacemaker', withEnable('start', 'requires')],
       wanted: 'up',
-      fallsBack: true,
-      fallbackMessage: namesStop,
+      ...toldOfStop,
       checks: [hasState('requires.service', 'active'), neverStarts('cache.service')],
     },
   ],
