@@ -12,6 +12,8 @@ interface Wrapper {
   readonly worksAlone?: true;
   /** Matches the arguments with which it runs a command, if it has other uses too. */
   readonly onlyWith?: RegExp;
+  /** Matches an option with which it makes a change that outlasts the command. */
+  readonly lastingOption?: RegExp;
 }
 
 /** These programs run the rest of their line. */
@@ -40,10 +42,9 @@ const wrappers = new Map<string, Wrapper>(
     taskset: { operands: 1 },
     time: {},
     timeout: { optionsWithValue: '-k -s --kill-after --signal', operands: 1 },
-    // With a file, as in `--net=/run/netns/ha`, it creates a namespace that outlasts the command.
     unshare: {
       optionsWithValue: '-S -G -w --setuid --setgid --wd --propagation',
-      onlyWith: /^(?!(-\S+ )*--(net|mount|uts|ipc|pid|user|cgroup|time)=)/,
+      lastingOption: /^--(net|mount|uts|ipc|pid|user|cgroup|time)=/,
     },
   }),
 );
@@ -58,6 +59,8 @@ export function stripWrapperCommands(argv: readonly string[]): readonly string[]
 
   const rest = skipArgumentsOfWrapper(argv, wrapper);
   if (rest.length === 0 && wrapper.worksAlone) return argv;
+  const ownWords = argv.slice(0, argv.length - rest.length);
+  if (ownWords.some(word => wrapper.lastingOption?.test(word))) return argv;
   return rest[0] === '-c' ? ['sh', ...rest] : stripWrapperCommands(rest);
 }
 

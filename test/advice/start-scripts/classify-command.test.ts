@@ -39,6 +39,9 @@ test.each([
   ['taskset -pc 0 812', false],
   ['ip link set eth0 up', false],
   ['unshare --net=/run/netns/ha true', false],
+  ['unshare --propagation private --mount=/run/ns/ha true', false],
+  ['unshare -w /tmp --net=/run/netns/ha', false],
+  ['unshare --net sleep 1', true],
 ])('`%s` only waits, tests or logs: %s', (line, expected) => {
   expect(isWaitTestOrLogCommand(stripWrapperCommands(line.split(' ')))).toBe(expected);
 });
