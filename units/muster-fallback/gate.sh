@@ -26,15 +26,19 @@ start_daemon_markers() {
 
 # The request is tested last, because a stop of the daemons would cancel it.
 may_park() {
-  has_job "$gate" && ! is_in_cluster || return 1
-  ! would_request_win || ! is_active muster-requested.target
+  has_job "$gate" && ! is_in_cluster && ! does_request_win
 }
 
 # A timer may have sent a request that comes before muster listens, unless it follows somebody's stop.
-would_request_win() {
-  if [ -e "$folder/boot-waits.$boot" ] || is_stopped muster-waiting.target; then return 0; fi
-  # The stop of the target waits for that of a muster that hangs.
-  has_stop_job muster-waiting.target && [ -z "$(why_held)" ]
+does_request_win() {
+  if [ -e "$folder/boot-waits.$boot" ]; then
+    is_active muster-requested.target
+  # The stop of the target waits for that of a muster that hangs. The marks of a hold may be on a disk that hangs too.
+  elif has_stop_job muster-waiting.target; then
+    is_active muster-requested.target && [ -z "$(why_held)" ]
+  else
+    is_stopped muster-waiting.target && is_active muster-requested.target
+  fi
 }
 
 has_new_request() {

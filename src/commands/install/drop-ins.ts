@@ -33,6 +33,7 @@ import {
   generatedDropInPath,
   musterRunFolder,
   musterServiceUnit,
+  skipOneshotsUnit,
   stopOrderTarget,
   stopOrderUnit,
   unparkUnit,
@@ -63,23 +64,47 @@ export async function generateDropIns(node: NodeFacts, clock: Ports['clock']): P
   const [gated, stopLater] = await Promise.all([findServicesToGate(node), findUnitsToStopAfterPacemaker(node)]);
   const teardown = await findTeardownToStopAfterPacemaker(node);
   const masked = await readOrderOfMaskedServices(node);
-  const gate = renderSection('Unit', 'Before', [...gated, ...masked.map(({ unit }) => unit)]);
   return [
-    { unit: gateUnit, what: 'the other services wait for muster too', lines: gate },
+    createGateDropIn([...gated, ...masked.map(({ unit }) => unit)], node.config),
     ...generateDropInsOffline(node.config, [...new Set([...stopLater, ...teardown])]),
     ...(await orderLaterServices(gated, node, clock)),
     ...masked,
   ];
 }
 
+/** The gate runs the script of the fallback as it ends, so it needs the same variables. */
+function createGateDropIn(gated: readonly string[], config: Config): GeneratedUnitDropIn {
+  return {
+    unit: gateUnit,
+    what: gated.length > 0 ? 'the other services wait for muster too' : 'what the gate has to know of the file',
+    lines: [...renderSection('Unit', 'Before', gated), ...renderVariablesOfFallback(config)],
+  };
+}
+
 /**
  * Returns the drop-ins that muster can generate without querying systemd, so that a package upgrade can write them even
  * in a chroot.
  */
-export function generateDropInsOffline(
-  { fallback, rejoin, services }: Config,
-  stopLater: readonly string[],
-): GeneratedUnitDropIn[] {
+export function generateDropInsOffline(config: Config, stopLater: readonly string[]): GeneratedUnitDropIn[] {
+  const cluster = renderSection('Service', 'Environment', listClusterVariables(config));
+  return [
+    { unit: fallbackUnit, what: 'what the fallback has to know of the file', lines: renderVariablesOfFallback(config) },
+    ...[unparkUnit, catchUpUnit, skipOneshotsUnit].map(unit => ({
+      unit,
+      what: 'corosync is the whole cluster',
+      lines: cluster,
+    })),
+    {
+      unit: rejoinGuardUnit,
+      what: 'without rejoin settings, corosync does not wait for the guard',
+      lines: renderSection('Service', 'Type', isRejoinGuardConfigured(config.rejoin) ? [] : ['simple']),
+    },
+    { unit: stopOrderTarget, what: 'the stop order', lines: renderSection('Unit', 'After', stopLater) },
+  ];
+}
+
+function renderVariablesOfFallback(config: Config): string[] {
+  const { fallback, rejoin } = config;
   const holds = [
     ...(fallback === 'hold' ? ['always'] : []),
     ...(rejoin.afterUncleanShutdown === 'hold' ? ['crash'] : []),
@@ -87,32 +112,12 @@ export function generateDropInsOffline(
   ];
   const holding = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
   const within = rejoin.within === undefined ? [] : [`MUSTER_WITHIN=${Math.ceil(rejoin.within / 1000)}`];
-  const isCorosyncAlone = findLastClusterDaemon(services.map(({ unit }) => unit)) === corosync;
-  const cluster = isCorosyncAlone ? [`MUSTER_CLUSTER=${corosync}`] : [];
+  return renderSection('Service', 'Environment', [...holding, ...within, ...listClusterVariables(config)]);
+}
 
-  return [
-    {
-      unit: fallbackUnit,
-      what: 'what the fallback has to know of the file',
-      lines: renderSection('Service', 'Environment', [...holding, ...within, ...cluster]),
-    },
-    {
-      unit: unparkUnit,
-      what: 'corosync is the whole cluster',
-      lines: renderSection('Service', 'Environment', cluster),
-    },
-    {
-      unit: catchUpUnit,
-      what: 'corosync is the whole cluster',
-      lines: renderSection('Service', 'Environment', cluster),
-    },
-    {
-      unit: rejoinGuardUnit,
-      what: 'without rejoin settings, corosync does not wait for the guard',
-      lines: renderSection('Service', 'Type', isRejoinGuardConfigured(rejoin) ? [] : ['simple']),
-    },
-    { unit: stopOrderTarget, what: 'the stop order', lines: renderSection('Unit', 'After', stopLater) },
-  ];
+function listClusterVariables({ services }: Config): string[] {
+  const isCorosyncAlone = findLastClusterDaemon(services.map(({ unit }) => unit)) === corosync;
+  return isCorosyncAlone ? [`MUSTER_CLUSTER=${corosync}`] : [];
 }
 
 function renderSection(section: string, key: string, values: readonly string[]): string[] {

@@ -104,13 +104,17 @@ test.each([
   ['rejoin: { afterUncleanShutdown: hold }', 'crash'],
   ['rejoin: { maxUncleanBoots: 2 }', 'loop'],
   ['fallback: hold\nrejoin: { afterUncleanShutdown: hold, maxUncleanBoots: 2 }', 'always crash loop'],
-])('the fallback learns of %j', async (file, holds) => {
-  expect((await written(file))['muster-fallback.service']).toBe(holds && `Environment="MUSTER_HOLDS=${holds}"`);
+])('the fallback and the gate learn of %j', async (file, holds) => {
+  const dropIns = await written(file);
+  for (const unit of ['muster-fallback.service', 'muster-gate.service'])
+    expect(dropIns[unit], unit).toBe(holds && `Environment="MUSTER_HOLDS=${holds}"`);
 });
 
-test('the fallback and muster-unpark.service learn that corosync is the whole cluster', async () => {
+test('the units that park and start the waiting units learn that corosync is the whole cluster', async () => {
   const alone = 'Environment=MUSTER_CLUSTER=corosync';
   expect(await written('services: [corosync]')).toEqual({
+    'muster-gate.service': alone,
+    'muster-once.service': alone,
     'muster-fallback.service': alone,
     'muster-unpark.service': alone,
     'muster-catch-up.service': alone,
@@ -211,7 +215,7 @@ describe('plan --fix on a node without muster install', () => {
   test('leaves no other drop-in that uninstall overlooks', async () => {
     const testNode = machine();
     await testNode.fix(config('fallback: hold'));
-    expect(tracesOfMuster(testNode)).toHaveLength(1);
+    expect(tracesOfMuster(testNode)).toHaveLength(2);
     await testNode.uninstall();
     expect(tracesOfMuster(testNode)).toEqual([]);
   });

@@ -15,11 +15,11 @@ import { oneshot, runsOnlyOnce } from '../../lab/support/beside-enable/unit-text
 import { afterCluster, isIn, musterHasEnded, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const catchUpEnds = withMuster(until('[ -z "$(systemctl show -P Job muster-catch-up)" ]'));
-const agentWaits: readonly Step[] = [
-  isIn('pacemaker', 'active'),
+const musterWaitsForSpool: readonly Step[] = [
   withMuster(until('journalctl -b -u muster | grep -q "agent.service: waiting for spool"')),
   catchUpEnds,
 ];
+const agentWaits = [isIn('pacemaker', 'active'), ...musterWaitsForSpool];
 const spoolIsLost = 'rm -f /srv/spool';
 const spoolReturns = 'touch /srv/spool';
 const afterPromptBoot = [spoolIsLost, sanReturns, boot, ...agentWaits];
@@ -66,6 +66,33 @@ const oneshotOfCorosync: Life = {
   ].map(event => ({ ...event, wanted: 'up' })),
 };
 
+const withoutPacemaker: Life = {
+  ...oneshotOfCorosync,
+  title: 'such a oneshot on a node without pacemaker',
+  units: ['corosync.service'],
+  arrange: 'dpkg --force-depends --purge pacemaker',
+  config: agentWaitsForSpool.config.replace('pacemaker, ', ''),
+  site: {
+    'route.service': runsOnlyOnce,
+    'agent.service': oneshot({ unit: ['After=corosync.service'] }),
+  },
+  events: [
+    {
+      title: 'runs again at a restart',
+      steps: [
+        spoolIsLost,
+        ...bootAndPark,
+        sanReturns,
+        isIn('corosync', 'active'),
+        ...musterWaitsForSpool,
+        'systemctl restart corosync',
+        spoolReturns,
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const unitsOfSite: Life = {
   ...agentWaitsForSpool,
   title: 'two restarts of the cluster',
@@ -85,4 +112,4 @@ const unitsOfSite: Life = {
   })),
 };
 
-compareBesideEnable([oneshotOfCorosync, unitsOfSite]);
+compareBesideEnable([oneshotOfCorosync, withoutPacemaker, unitsOfSite]);

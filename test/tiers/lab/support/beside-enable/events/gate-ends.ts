@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import { bootWaits } from '../../boot-phases.ts';
 import { neverStarts, startInOrder } from '../checks.ts';
 import {
+  boot,
   bootWithoutSan,
   defaultConfig,
   nothingHasStarted,
@@ -157,4 +158,31 @@ const afterStopOfMuster: Life = {
   ],
 };
 
-export const gateEndLives: readonly Life[] = [whileOpening, whileStarting, afterStopOfMuster];
+/** The stop of this muster.service stays queued until somebody kills it. */
+const hangsAtOnce = `[Service]\nExecStart=\nExecStart=/bin/sh -c 'trap "" TERM; touch /run/hangs; sleep infinity'\n`;
+
+const onHeldNode: Life = {
+  ...onDummies,
+  title: 'a stop of the fallback on a held node',
+  config: `${defaultConfig}fallback: hold\n`,
+  events: [
+    {
+      title: 'lets no request pass while a stop waits for a hanging muster',
+      steps: [
+        withMuster(node => node.write('/etc/systemd/system/muster.service.d/hang.conf', hangsAtOnce)),
+        boot,
+        withMuster(until('[ -e /run/hangs ]')),
+        withEnable('start', 'multi-user.target'),
+        withMuster('systemctl stop --no-block muster'),
+        'systemctl stop pacemaker corosync; systemctl start --no-block pacemaker',
+        withMuster(`${isIn('muster-requested.target', 'active')}; systemctl stop muster-fallback`),
+        withMuster('systemctl kill -s KILL muster'),
+      ],
+      wanted: 'down',
+      plain: 'up',
+      checks: [neverStarts('corosync.service')],
+    },
+  ],
+};
+
+export const gateEndLives: readonly Life[] = [whileOpening, whileStarting, afterStopOfMuster, onHeldNode];
