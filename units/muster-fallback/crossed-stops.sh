@@ -1,13 +1,5 @@
 # A request has no condition, so it overrules a stop that has come since the last check. These functions repeat that stop.
 
-# A stop of the cluster ends this script, which must not lose the stop of a unit that its last request has overruled.
-repeat_crossed_stops_and_end() {
-  trap '' TERM
-  repeat_crossed_stops "$transaction" "$(watched_units)"
-  trap - TERM
-  kill -TERM $$
-}
-
 # A unit that was stopped since `find_stops` is on its way up now. Its stop marker is down, or was started by this very request.
 repeat_crossed_stops() { # TRANSACTION UNITS_TO_CHECK
   marker_times=$(stop_times_of "$(stop_marker_names "$(only "$(watched_units)" "$2")")")

@@ -55,6 +55,7 @@ follows_start=
 . ./parked-list.sh
 . ./stops.sh
 . ./pending-starts.sh
+. ./start-units.sh
 . ./crossed-stops.sh
 . ./once.sh
 . ./manual-start.sh

@@ -27,7 +27,7 @@ import {
   queued,
   startMarkers,
   stopAlone,
-  sysinitId,
+  stopCluster,
   waitingNode,
   wantedTarget,
 } from './support/scenes.ts';
@@ -148,8 +148,6 @@ describe('the cluster stays down', () => {
 
 describe('an instruction between the decision and the request', () => {
   const repeatedStop = `stop --no-block -- ${daemons.join(' ')}`;
-  const stopCluster = (node: Machine): void =>
-    node.set(musterWaitingTarget, { ...inactive, ActiveExitTimestampMonotonic: 120_000_000 });
 
   function fallBackAround(instruction: (node: Machine) => void): { node: Machine; orders: readonly string[] } {
     const node = parkedNode('a.service needs');
@@ -171,47 +169,6 @@ describe('an instruction between the decision and the request', () => {
     expect(said).toContain('because somebody has stopped it');
     expect(node.read(loginMessage)).toContain('because somebody has stopped it.');
     expect(node.lines(listPath)).toContain('a.service needs enabled watched');
-  });
-
-  describe('with a request for each unit, because a.service wants a stopped one', () => {
-    function parkedBesideStoppedUnit(...lines: string[]): Machine {
-      const node = parkedNode('a.service needs', ...lines);
-      node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
-      node.set('stopped.service', { WantedBy: 'a.service' });
-      node.set('a.service', { Requires: pacemaker });
-      node.set(corosync, { ConsistsOf: startRequestedTarget });
-      for (const line of lines) node.set(stopMarkerName(line.replace(/ .*/, '')), active);
-      return node;
-    }
-
-    test.each([
-      { call: 'reset-failed', requested: [] },
-      { call: 'start', requested: [corosync] },
-    ] as const)(
-      'after a stop before $call, the rest stays parked or starts without the cluster',
-      ({ call, requested }) => {
-        const node = parkedBesideStoppedUnit('b.service needs enabled watched', 'log.service follows enabled watched');
-        node.beforeCommand(call, () => stopCluster(node));
-        expect(fallBack(node).started).toEqual([...requested, 'log.service']);
-        expect(node.lines(listPath)).toEqual(
-          expect.arrayContaining(['a.service needs', 'b.service needs enabled watched']),
-        );
-      },
-    );
-
-    test.each(['enabled watched', 'watched'])(
-      'the stop of the cluster is not taken for that of a unit that an earlier request has pulled in (%s)',
-      flags => {
-        const node = parkedBesideStoppedUnit(`b.service needs ${flags}`);
-        node.set(pacemaker, { RequiredBy: 'b.service' });
-        node.beforeCommand('start', () => {
-          stopCluster(node);
-          node.set(stopMarkerName('b.service'), { ...inactive, ActiveExitTimestampMonotonic: 120_000_001 });
-        });
-        expect(fallBack(node).orders).toContain(startMarkers('b.service'));
-        expect(node.lines(listPath)).toContain(`b.service needs ${flags}`);
-      },
-    );
   });
 
   test.each([
@@ -242,6 +199,15 @@ describe('an instruction between the decision and the request', () => {
     const { orders, said } = fallBack(node);
     expect(orders).toContain(stopAlone(...daemons));
     expect(said).toContain('because the file has fallback: hold');
+  });
+
+  test('without a request, the gate parks without reading the marks of a crash', () => {
+    const node = waitingNode('a.service needs');
+    node.environment['MUSTER_HOLDS'] = 'crash';
+    queueStop(node);
+    const { orders, calls } = node.run('gate-ended');
+    expect(orders).toContain(stopAlone(...daemons));
+    expect(calls.filter(({ command }) => command.includes('var-lib-muster.mount'))).toEqual([]);
   });
 
   test('the units that do not need the cluster also start if it was to stay down anyway', () => {

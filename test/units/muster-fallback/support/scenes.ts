@@ -121,3 +121,7 @@ export function fallBack(node: Machine): Run {
 export function openedAt({ calls }: Run): number | undefined {
   return calls.find(({ command }) => command.endsWith(opening))?.at;
 }
+
+export function stopCluster(node: Machine): void {
+  node.set(musterWaitingTarget, { ...inactive, ActiveExitTimestampMonotonic: 120_000_000 });
+}

@@ -1,0 +1,123 @@
+# Requests the chosen units, all at once or one by one. src/start/gate/parking/pending-starts.ts has the same rules.
+
+start_units() { # UNITS
+  # On a busy node, the questions since `find_stops` take long enough for another stop.
+  for _ in 1 2 3 4 5; do
+    [ "$(stop_times)" != "$known_stops" ] || break
+    find_stops
+  done
+  # A run of muster may have requested the same units meanwhile.
+  set -- "$(without "$stopped $(those_finished_oneshots "$1")" "$1")"
+  [ -n "$1" ] || return 0
+  # Without other services, the list lacks the units that pacemaker pulls in.
+  # So the daemons go first, because a listed unit waits only for a unit that has a job.
+  has_other_services || set -- "$(without '' "$(only "$1" "$daemons") $1")"
+  [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
+  stop_units_overruled_by_services "$(without "$daemons" "$(only "$indispensable" "$1")")"
+  find_stopped_wants "$(only "$1" "$daemons")"
+  alone="$pulling $wanting_cluster"
+  if ! may_request; then
+    stopped="$stopped $1"
+    return 1
+  fi
+  unrequested=$1 transaction='' marked_early=''
+  trap end_requests TERM
+  mark_before_request "$1"
+  if [ "$(without "$alone" "$1")" = "$1" ]; then request_start fail "$1"; else request_one_by_one "$1"; fi
+  requests_status=$?
+  trap - TERM
+  return "$requests_status"
+}
+
+# A stop of the cluster ends this script. That must neither lose the stop of a unit that the last request has overruled,
+# nor leave a unit marked as queued that has got no job.
+end_requests() {
+  trap '' TERM
+  repeat_crossed_stops "$transaction" "$(watched_units)"
+  unrequested=$(without "$(enqueued_units "$transaction")" "$unrequested")
+  keep_rest_parked
+  trap - TERM
+  kill -TERM $$
+}
+
+request_one_by_one() { # UNITS
+  refused=0
+  for next_unit in $1; do
+    # An earlier request has pulled this unit in, so it may have run by now.
+    has_word "$unrequested $daemons" "$next_unit" || continue
+    job_mode=fail
+    if has_word "$alone" "$next_unit"; then job_mode=$(has_requirements "$next_unit" "$1" && echo ignore-requirements); fi
+    if ! may_request; then
+      keep_rest_parked
+      return 1
+    fi
+    [ -z "$job_mode" ] || request_start "$job_mode" "$next_unit" || refused=1
+  done
+  return "$refused"
+}
+
+may_request() {
+  is_followed_start_in_force && is_decision_in_force
+}
+
+# A stop of the cluster may end this script, and the list must then show that this stop took the jobs.
+# Call this as late as possible, because the stop of a marked unit without a job looks like that of the cluster.
+mark_before_request() { # UNITS
+  # A queued unit that has run before, or that nothing pulls in, would get no further start.
+  marked_early=$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")
+  add_queued "$marked_early"
+}
+
+# Somebody else may have given one of these units a job. If the stop has taken that job, `park_stopped_jobs` parks the unit.
+keep_rest_parked() {
+  without_job=$(those_down "$unrequested")
+  never_queued=$(without "$(with_marker_reached_by_stop "$(only "$(watched_units)" "$without_job")")" "$without_job")
+  stopped="$stopped $never_queued"
+  wrongly_marked=$(only "$marked_early" "$never_queued")
+  [ -z "$wrongly_marked" ] || remove_queued "$wrongly_marked"
+}
+
+request_start() { # JOB_MODE UNITS
+  transaction=
+  if [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then
+    transaction=$(send_start "$@")
+  elif ! transaction=$(send_start_through_targets "$2"); then
+    # If systemd refuses a target, the start of that unit matters more than the stop.
+    transaction=$transaction$newline$(send_start fail "$(with_refused_target "$2" "$transaction")")
+  fi
+  request_status=$?
+  unrequested=$(without "$2 $(enqueued_units "$transaction")" "$unrequested")
+  printf '%s\n' "$transaction" | grep -v -e '^Enqueued ' -e '^$' >&2
+  # Each unit may get a request of its own, so a check of all units would keep corosync waiting for minutes.
+  repeat_crossed_stops "$transaction" "$2 $(enqueued_units "$transaction")"
+  # The failure keeps the units on the list for the next start of the cluster.
+  if repeat_stop_of_followed_start "$transaction" || repeat_stop_of_cluster "$transaction"; then return 1; fi
+  return "$request_status"
+}
+
+# Prints the transaction. A retry leaves out the units that have got their job, because they may have run by then.
+send_start() { # JOB_MODE UNITS
+  to_start=$2 start_reply=''
+  # A stop of the cluster ends this subshell too, and `end_requests` needs the jobs that exist by then.
+  trap 'printf "%s\n" "$start_reply"; exit 143' TERM
+  for starts_left in 2 1 0; do
+    # shellcheck disable=SC2086
+    start_reply=$(systemctl start --no-block --show-transaction --job-mode="$1" -- $to_start 2>&1)
+    start_status=$?
+    may_retry "$start_status" "$starts_left" || break
+    printf '%s\n' "$start_reply" | grep '^Enqueued '
+    to_start=$(without "$(enqueued_units "$start_reply") $(those_finished_oneshots "$to_start")" "$to_start")
+    [ -n "$to_start" ] || return 0
+  done
+  printf '%s\n' "$start_reply"
+  return "$start_status"
+}
+
+# A requirement that is bound to the unit can start only once that unit has its job.
+has_requirements() { # UNIT THOSE_THAT_GET_A_REQUEST
+  bound_to_unit=$(only "$2" "$(units_in "$1" BoundBy)")
+  for required in $(those_down "$(without "$bound_to_unit" "$(units_in "$1" Requires,BindsTo,Requisite | grep -v '\.slice$')")"); do
+    read_facts "$(show_each "$fact_names" "$required")"
+    is_finished_oneshot || return 1
+  done
+}
