@@ -29,7 +29,7 @@ is_active_without_job() { # UNIT
 }
 
 has_own_orders() {
-  [ -e "$root/etc/systemd/system/$gate.d/60-muster.conf" ] || [ -e "$overrides/$gate.d/60-muster.conf" ] || [ -n "$(boot_orders)" ]
+  grep -qs '^Before=' "$root/etc/systemd/system/$gate.d/60-muster.conf" "$overrides/$gate.d/60-muster.conf" || [ -n "$(boot_orders)" ]
 }
 
 boot_orders() {

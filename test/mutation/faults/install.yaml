@@ -46,8 +46,8 @@ src/commands/install/drop-ins.ts:
   test: test/commands/install/install-muster/install.test.ts
   drop-in-not-written:
     means: the gate does not stand before the other services of the file, which start before their prerequisites hold
-    code: renderSection('Unit', 'Before', [...gated,
-    becomes: renderSection('Unit', 'Before', [
+    code: createGateDropIn([...gated,
+    becomes: createGateDropIn([
   stop-order-turned-round:
     means: at power-off the storage goes away below the resources that use it, and the node is fenced
     code: renderSection('Unit', 'After', stopLater)

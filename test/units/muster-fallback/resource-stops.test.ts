@@ -87,7 +87,9 @@ test.for([
 });
 
 test('a node without orders of muster asks systemd nothing', () => {
-  expect(stoppingNode().run('before-stop')).toMatchObject({ said: '', calls: [] });
+  const node = stoppingNode();
+  node.write('/etc/systemd/system/muster-gate.service.d/60-muster.conf', '[Service]\nEnvironment=MUSTER_HOLDS=loop\n');
+  expect(node.run('before-stop')).toMatchObject({ said: '', calls: [] });
 });
 
 test.for([
