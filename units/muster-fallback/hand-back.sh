@@ -27,6 +27,8 @@ hand_back() {
 # Under a running cluster, a later service may still wait for its prerequisites.
 is_any_unit_waiting() {
   [ -e "$parked" ] || return 1
+  # The removal runs outside a unit, so no drop-in has set the variable.
+  if has_word "$(property muster-fallback.service Environment)" MUSTER_CLUSTER=corosync.service; then cluster=corosync.service; fi
   ! cluster_is is_active || is_muster_starting
 }
 

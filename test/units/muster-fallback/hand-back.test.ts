@@ -1,7 +1,7 @@
 /** The removal of muster starts nothing early, and the parked units still start with the cluster. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { clusterDaemonUnits } from '../../../src/cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync } from '../../../src/cluster/unit-names.ts';
 import {
   catchUpUnit,
   fallbackUnit,
@@ -95,6 +95,15 @@ test.each<[string, (node: Machine) => void]>([
   const node = parkedNode();
   prepare(node);
   expect([handBack(node).status, node.has(copy), node.has(runtimeUnits)]).toEqual([0, false, false]);
+});
+
+test('a running corosync leaves nothing to hand back if it is the whole cluster', () => {
+  const node = parkedNode();
+  musterEnds(node);
+  node.set(corosync, active);
+  node.set(fallbackUnit, { Environment: 'PATH=/bin MUSTER_CLUSTER=corosync.service' });
+  handBack(node);
+  expect(node.has(copy)).toBe(false);
 });
 
 test('the drop-ins for the stop markers are removed, even if no list names their units', () => {

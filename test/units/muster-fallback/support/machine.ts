@@ -45,6 +45,7 @@ const defaults = {
   StopWhenUnneeded: 'no',
   FragmentPath: '',
   DropInPaths: '',
+  Environment: '',
   Type: 'simple',
   After: '',
   Before: '',
