@@ -33,9 +33,10 @@ may_park() {
 does_request_win() {
   if [ -e "$folder/boot-waits.$boot" ]; then
     is_active muster-requested.target
-  # The stop of the target waits for that of a muster that hangs. The marks of a hold may be on a disk that hangs too.
+  # The stop of the target waits for that of a muster that hangs.
   elif has_stop_job muster-waiting.target; then
-    is_active muster-requested.target && [ -z "$(why_held)" ]
+    # The marks of a hold may be on a slow disk, so this reads them only for a request, and then asks again.
+    is_active muster-requested.target && [ -z "$(why_held)" ] && is_active muster-requested.target
   else
     is_stopped muster-waiting.target && is_active muster-requested.target
   fi
