@@ -25,7 +25,7 @@ start_units() { # UNITS
   mark_before_request "$1"
   if [ "$(without "$alone" "$1")" = "$1" ]; then request_start fail "$1"; else request_one_by_one "$1"; fi
   requests_status=$?
-  trap - TERM
+  trap refuse_again_and_end TERM
   return "$requests_status"
 }
 
@@ -36,15 +36,13 @@ end_requests() {
   repeat_crossed_stops "$transaction" "$(watched_units)"
   unrequested=$(without "$(enqueued_units "$transaction")" "$unrequested")
   keep_rest_parked
-  trap - TERM
-  kill -TERM $$
+  refuse_again_and_end
 }
 
 request_one_by_one() { # UNITS
   refused=0
   for next_unit in $1; do
-    # An earlier request has pulled this unit in, so it may have run by now.
-    has_word "$unrequested $daemons" "$next_unit" || continue
+    is_still_pending "$next_unit" || continue
     job_mode=fail
     if has_word "$alone" "$next_unit"; then job_mode=$(has_requirements "$next_unit" "$1" && echo ignore-requirements); fi
     if ! may_request; then
@@ -54,6 +52,18 @@ request_one_by_one() { # UNITS
     [ -z "$job_mode" ] || request_start "$job_mode" "$next_unit" || refused=1
   done
   return "$refused"
+}
+
+# An earlier request or muster-unpark.service may have started the unit by now, and the latter takes it off the list.
+is_still_pending() { # UNIT
+  if has_word "$daemons" "$1"; then return 0; fi
+  # One question settles the usual case, because corosync may be waiting for hundreds of requests.
+  if has_word "$unrequested" "$1" && [ "$(property "$1" InactiveExitTimestampMonotonic)" = 0 ]; then return 0; fi
+  listed_line=$(lines_of "$1")
+  [ -n "$listed_line" ] || return 1
+  # A silent systemd proves no start.
+  still_pending=$(ignore_verify_jobs; find_pending_starts "$listed_line") || return 0
+  [ -n "$still_pending" ]
 }
 
 may_request() {
@@ -79,20 +89,45 @@ keep_rest_parked() {
 
 request_start() { # JOB_MODE UNITS
   transaction=
-  if [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then
+  if [ "$1" != fail ]; then
     transaction=$(send_start "$@")
+  elif [ -z "$omitted$still_refusing" ]; then
+    transaction=$(send_start_in_order "$2")
   elif ! transaction=$(send_start_through_targets "$2"); then
     # If systemd refuses a target, the start of that unit matters more than the stop.
     transaction=$transaction$newline$(send_start fail "$(with_refused_target "$2" "$transaction")")
   fi
   request_status=$?
-  unrequested=$(without "$2 $(enqueued_units "$transaction")" "$unrequested")
+  # A signal would leave the result empty, and the trap runs between these two lines.
+  rest_to_request=$(without "$2 $(enqueued_units "$transaction")" "$unrequested")
+  unrequested=$rest_to_request
   printf '%s\n' "$transaction" | grep -v -e '^Enqueued ' -e '^$' >&2
   # Each unit may get a request of its own, so a check of all units would keep corosync waiting for minutes.
   repeat_crossed_stops "$transaction" "$2 $(enqueued_units "$transaction")"
   # The failure keeps the units on the list for the next start of the cluster.
   if repeat_stop_of_followed_start "$transaction" || repeat_stop_of_cluster "$transaction"; then return 1; fi
   return "$request_status"
+}
+
+# A plain request has one transaction for each unit, so a unit that an earlier one pulls in would not wait for those between.
+# One target requests them all instead, unless systemd refuses one of them.
+send_start_in_order() { # UNITS
+  if may_unit_overtake "$1"; then
+    # The time makes the name new, because systemd would not read the file of a loaded target again.
+    read_uptime
+    joint_target=$(request_target_name "$now")
+    replace_file "$runtime_units/$joint_target" "$(request_target_head 'the parked units' "$1")" && send_start fail "$joint_target"
+    joint_status=$?
+    rm -f "$runtime_units/$joint_target"
+    [ "$joint_status" != 0 ] || return 0
+  fi
+  send_start fail "$1"
+}
+
+# The parked units wait for muster-unpark.service, and a request for a daemon gives that unit a job.
+may_unit_overtake() { # UNITS
+  [ -z "$(only "$daemons" "$1")" ] && ! has_job muster-unpark.service || return 1
+  [ -n "$(only "$1" "$(units_in "$(requested_with "$1")" Wants,Requires,BindsTo)")" ]
 }
 
 # Prints the transaction. A retry leaves out the units that have got their job, because they may have run by then.

@@ -5,7 +5,7 @@ import { runWithManualStartAllowed } from '../../../src/start/gate/parking/manua
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
 import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
 import { filesOf } from './support/muster-side.ts';
-import { parkedNode } from './support/scenes.ts';
+import { clusterRuns, parkedNode } from './support/scenes.ts';
 
 test.for([
   { unit: 'guests.service', refuseManualStart: true, isLifted: true },
@@ -29,4 +29,13 @@ test.for([
     isLifted ? 'daemon-reload start daemon-reload' : 'start',
     false,
   ]);
+});
+
+test('the setting returns if a stop of the cluster ends the script', () => {
+  const node = parkedNode('guests.service follows');
+  clusterRuns(node);
+  node.set('guests.service', { RefuseManualStart: 'yes', RequestEndsWith: 'SIGTERM' });
+  const { status, orders } = node.run('unpark');
+  expect([status, orders.at(-1)]).toEqual(['terminated', 'daemon-reload']);
+  expect(node.has('/run/systemd/system/guests.service.d/zz-muster.conf')).toBe(false);
 });

@@ -1,12 +1,14 @@
-/** Each unit gets a request of its own, because a.service wants a stopped one. */
-import { expect, test } from 'vitest';
+import { mkdirSync, readdirSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
-import { startRequestedTarget } from '../../../src/system/muster-units.ts';
+import { startRequestedTarget, unparkUnit } from '../../../src/system/muster-units.ts';
 import type { Machine } from './support/machine.ts';
 import {
   active,
   clusterRuns,
+  daemonLines,
+  ended,
   fallBack,
   inactive,
   listPath,
@@ -17,6 +19,7 @@ import {
   sysinitId,
 } from './support/scenes.ts';
 
+/** Each unit gets a request of its own, because a.service wants a stopped one. */
 function parkedBesideStoppedUnit(...lines: string[]): Machine {
   const node = parkedNode('a.service needs', ...lines);
   node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
@@ -47,10 +50,27 @@ test('a unit that still has a job after the stop stays marked as queued', () => 
   expect(node.lines(listPath)).toContain('b.service needs enabled watched queued');
 });
 
-test('a unit that an earlier request has pulled in gets no request of its own', () => {
+test.each([
+  { what: 'still has its job', state: queued, again: [] },
+  { what: 'has finished', state: ended, again: [] },
+  { what: 'has lost its job', state: inactive, again: ['import.service'] },
+])('a unit that an earlier request has pulled in, and that $what, gets the requests $again', ({ state, again }) => {
   const node = parkedBesideStoppedUnit('app.service follows', 'import.service follows');
   node.set('app.service', { PullsIn: 'import.service' });
-  expect(fallBack(node).started).toEqual([corosync, pacemaker, 'a.service', 'app.service']);
+  node.beforeCommand('start', () => node.set('import.service', state));
+  expect(fallBack(node).started).toEqual([corosync, pacemaker, 'a.service', 'app.service', ...again]);
+});
+
+test.each([
+  { what: 'is still on the list', change: () => undefined },
+  { what: 'has left the list', change: (node: Machine) => node.write(listPath, `${daemonLines.join('\n')}\n`) },
+])('a oneshot that muster-unpark.service has run meanwhile, and that $what, gets no request', ({ change }) => {
+  const node = parkedBesideStoppedUnit('import.service follows');
+  node.beforeCommand('start', () => {
+    node.set('import.service', { ...ended, InactiveExitTimestampMonotonic: 1 });
+    change(node);
+  });
+  expect(fallBack(node).started).toEqual([corosync, pacemaker, 'a.service']);
 });
 
 test('if a stop ends muster-unpark.service, the units without a request stay parked', () => {
@@ -76,3 +96,37 @@ test.each(['enabled watched', 'watched'])(
     expect(node.lines(listPath)).toContain(`b.service needs ${flags}`);
   },
 );
+
+describe('if a parked unit pulls in another one', () => {
+  const units = ['app.service', 'queue.service', 'worker.service'];
+  const jointRequest = expect.stringMatching(/^start .* -- muster-request-\d+-\d+\.target$/) as string;
+
+  function parkedWithWantedUnit(): Machine {
+    const node = parkedNode(...units.map(unit => `${unit} follows`));
+    clusterRuns(node);
+    node.set('app.service', { Wants: 'worker.service' });
+    mkdirSync(`${node.root}/run/systemd/system`, { recursive: true });
+    return node;
+  }
+
+  test('one target requests them all, and its file goes again', () => {
+    const node = parkedWithWantedUnit();
+    const { orders, started } = node.run('unpark');
+    expect([orders.at(-1), started]).toEqual([jointRequest, []]);
+    expect(node.read('/stand-ins/written-units')).toContain(`\nRequires=${units.join(' ')}\n`);
+    expect(readdirSync(`${node.root}/run/systemd/system`)).toEqual([]);
+  });
+
+  test('the units get plain requests if systemd refuses that target', () => {
+    const node = parkedWithWantedUnit();
+    node.begin('starts-are-refused');
+    const { orders, started } = node.run('unpark');
+    expect([orders.at(-2), started]).toEqual([jointRequest, units]);
+  });
+
+  test('they need no target while they wait for muster-unpark.service', () => {
+    const node = parkedWithWantedUnit();
+    node.set(unparkUnit, queued);
+    expect(node.run('unpark').started).toEqual(units);
+  });
+});

@@ -180,32 +180,6 @@ const singleRequests: Life = {
   ],
 };
 
-const hasImportRun = '/bin/systemctl show -P ExecMainExitTimestamp import | grep -q .';
-const outlastsImport = `#!/bin/sh
-case $* in start*--job-mode=fail*app.service) /bin/systemctl "$@"; ${until(hasImportRun)}; exit ;; esac
-exec /bin/systemctl "$@"
-`;
-
-const pulledInByEarlierRequest: Life = {
-  ...singleRequests,
-  title: 'a oneshot between two single requests',
-  site: {
-    ...singleRequests.site,
-    'app.service': afterCluster('Wants=import.service'),
-    'import.service': afterCluster('After=app.service').replace('RemainAfterExit=yes\n', ''),
-  },
-  events: [
-    {
-      ...holdsNothing(
-        'runs once',
-        'systemctl stop cache',
-        withMuster(node => node.write('/usr/sbin/systemctl', outlastsImport, 0o755)),
-      ),
-      checks: [startsOnce('import.service')],
-    },
-  ],
-};
-
 const stopAndStart: Life = {
   ...damagedNode,
   title: 'a stop and a start without the program',
@@ -309,7 +283,6 @@ export const instructionLives: readonly Life[] = [
   conflicts,
   stops,
   singleRequests,
-  pulledInByEarlierRequest,
   stopAndStart,
   stoppedWants,
   refusedBesideStoppedWant,
