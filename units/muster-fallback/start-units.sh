@@ -1,6 +1,7 @@
 # Requests the chosen units, all at once or one by one. src/start/gate/parking/pending-starts.ts has the same rules.
 
 start_units() { # UNITS
+  needs_one_transaction=$([ -z "$still_refusing" ] && may_unit_overtake "$1" && echo yes)
   # On a busy node, the questions since `find_stops` take long enough for another stop.
   for _ in 1 2 3 4 5; do
     [ "$(stop_times)" != "$known_stops" ] || break
@@ -40,9 +41,9 @@ end_requests() {
 }
 
 request_one_by_one() { # UNITS
-  refused=0
+  refused=0 needs_one_transaction=''
   for next_unit in $1; do
-    is_still_pending "$next_unit" || continue
+    if has_had_its_request "$next_unit"; then continue; fi
     job_mode=fail
     if has_word "$alone" "$next_unit"; then job_mode=$(has_requirements "$next_unit" "$1" && echo ignore-requirements); fi
     if ! may_request; then
@@ -54,16 +55,13 @@ request_one_by_one() { # UNITS
   return "$refused"
 }
 
-# An earlier request or muster-unpark.service may have started the unit by now, and the latter takes it off the list.
-is_still_pending() { # UNIT
-  if has_word "$daemons" "$1"; then return 0; fi
-  # One question settles the usual case, because corosync may be waiting for hundreds of requests.
-  if has_word "$unrequested" "$1" && [ "$(property "$1" InactiveExitTimestampMonotonic)" = 0 ]; then return 0; fi
-  listed_line=$(lines_of "$1")
-  [ -n "$listed_line" ] || return 1
-  # A silent systemd proves no start.
-  still_pending=$(ignore_verify_jobs; find_pending_starts "$listed_line") || return 0
-  [ -n "$still_pending" ]
+# An earlier request may have pulled the unit in, or muster-unpark.service may have requested it too.
+has_had_its_request() { # UNIT
+  if has_word "$daemons" "$1"; then return 1; fi
+  if ! has_word "$unrequested" "$1" && has_job "$1"; then return 0; fi
+  started_at=$(property "$1" InactiveExitTimestampMonotonic)
+  # A silent systemd proves no start, and systemd forgets the times of a unit that nothing refers to.
+  [ -n "$start_times" ] && [ "${started_at:-0}" != 0 ] && ! has_word "$start_times" "$1=$started_at"
 }
 
 may_request() {
@@ -73,6 +71,7 @@ may_request() {
 # A stop of the cluster may end this script, and the list must then show that this stop took the jobs.
 # Call this as late as possible, because the stop of a marked unit without a job looks like that of the cluster.
 mark_before_request() { # UNITS
+  unstarted=$(printf '%s\n' "$start_times" | sed -n 's/=0$//p')
   # A queued unit that has run before, or that nothing pulls in, would get no further start.
   marked_early=$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")
   add_queued "$marked_early"
@@ -89,10 +88,10 @@ keep_rest_parked() {
 
 request_start() { # JOB_MODE UNITS
   transaction=
-  if [ "$1" != fail ]; then
+  if [ -n "$needs_one_transaction" ]; then
+    transaction=$(send_start_through_one_target "$2")
+  elif [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then
     transaction=$(send_start "$@")
-  elif [ -z "$omitted$still_refusing" ]; then
-    transaction=$(send_start_in_order "$2")
   elif ! transaction=$(send_start_through_targets "$2"); then
     # If systemd refuses a target, the start of that unit matters more than the stop.
     transaction=$transaction$newline$(send_start fail "$(with_refused_target "$2" "$transaction")")
@@ -110,18 +109,19 @@ request_start() { # JOB_MODE UNITS
 }
 
 # A plain request has one transaction for each unit, so a unit that an earlier one pulls in would not wait for those between.
-# One target requests them all instead, unless systemd refuses one of them.
-send_start_in_order() { # UNITS
-  if may_unit_overtake "$1"; then
-    # The time makes the name new, because systemd would not read the file of a loaded target again.
-    read_uptime
-    joint_target=$(request_target_name "$now")
-    replace_file "$runtime_units/$joint_target" "$(request_target_head 'the parked units' "$1")" && send_start fail "$joint_target"
-    joint_status=$?
-    rm -f "$runtime_units/$joint_target"
-    [ "$joint_status" != 0 ] || return 0
-  fi
-  send_start fail "$1"
+send_start_through_one_target() { # UNITS
+  # The time makes the name new, because systemd would not read the file of a loaded target again.
+  read_uptime
+  target=$(request_target_name "$now")
+  # A retry of the target could not leave out the oneshots that have finished meanwhile.
+  replace_file "$runtime_units/$target" "$(request_target_head 'the parked units' "$1")" && send_start fail "$target" 0
+  target_status=$?
+  rm -f "$runtime_units/$target"
+  [ "$target_status" != 0 ] || return 0
+  [ "$target_status" != 1 ] || wait_for_systemd || return
+  # systemd refuses the target if it refuses one of the units.
+  unfinished=$(without "$(those_finished_oneshots "$1")" "$1")
+  [ -z "$unfinished" ] || send_start fail "$unfinished"
 }
 
 # The parked units wait for muster-unpark.service, and a request for a daemon gives that unit a job.
@@ -131,11 +131,11 @@ may_unit_overtake() { # UNITS
 }
 
 # Prints the transaction. A retry leaves out the units that have got their job, because they may have run by then.
-send_start() { # JOB_MODE UNITS
+send_start() { # JOB_MODE UNITS [RETRY_COUNTDOWN]
   to_start=$2 start_reply=''
   # A stop of the cluster ends this subshell too, and `end_requests` needs the jobs that exist by then.
   trap 'printf "%s\n" "$start_reply"; exit 143' TERM
-  for starts_left in 2 1 0; do
+  for starts_left in ${3:-2 1 0}; do
     # shellcheck disable=SC2086
     start_reply=$(systemctl start --no-block --show-transaction --job-mode="$1" -- $to_start 2>&1)
     start_status=$?

@@ -7,7 +7,6 @@ import type { Machine } from './support/machine.ts';
 import {
   active,
   clusterRuns,
-  daemonLines,
   ended,
   fallBack,
   inactive,
@@ -18,6 +17,8 @@ import {
   stopCluster,
   sysinitId,
 } from './support/scenes.ts';
+
+const hasRun = { ...ended, InactiveExitTimestampMonotonic: 1 };
 
 /** Each unit gets a request of its own, because a.service wants a stopped one. */
 function parkedBesideStoppedUnit(...lines: string[]): Machine {
@@ -52,7 +53,8 @@ test('a unit that still has a job after the stop stays marked as queued', () => 
 
 test.each([
   { what: 'still has its job', state: queued, again: [] },
-  { what: 'has finished', state: ended, again: [] },
+  { what: 'has finished', state: hasRun, again: [] },
+  { what: 'has failed', state: { ...hasRun, ActiveState: 'failed' }, again: [] },
   { what: 'has lost its job', state: inactive, again: ['import.service'] },
 ])('a unit that an earlier request has pulled in, and that $what, gets the requests $again', ({ state, again }) => {
   const node = parkedBesideStoppedUnit('app.service follows', 'import.service follows');
@@ -61,15 +63,9 @@ test.each([
   expect(fallBack(node).started).toEqual([corosync, pacemaker, 'a.service', 'app.service', ...again]);
 });
 
-test.each([
-  { what: 'is still on the list', change: () => undefined },
-  { what: 'has left the list', change: (node: Machine) => node.write(listPath, `${daemonLines.join('\n')}\n`) },
-])('a oneshot that muster-unpark.service has run meanwhile, and that $what, gets no request', ({ change }) => {
+test('a oneshot that muster-unpark.service has run meanwhile gets no request', () => {
   const node = parkedBesideStoppedUnit('import.service follows');
-  node.beforeCommand('start', () => {
-    node.set('import.service', { ...ended, InactiveExitTimestampMonotonic: 1 });
-    change(node);
-  });
+  node.beforeCommand('start', () => node.set('import.service', hasRun));
   expect(fallBack(node).started).toEqual([corosync, pacemaker, 'a.service']);
 });
 
@@ -122,6 +118,20 @@ describe('if a parked unit pulls in another one', () => {
     node.begin('starts-are-refused');
     const { orders, started } = node.run('unpark');
     expect([orders.at(-2), started]).toEqual([jointRequest, units]);
+  });
+
+  test('a oneshot that has finished during a re-exec gets no further request', () => {
+    const node = parkedWithWantedUnit();
+    node.beforeCommand('start', () => node.begin('systemd-is-deaf'));
+    node.at(1, () => {
+      node.set('worker.service', hasRun);
+      node.end('systemd-is-deaf');
+    });
+    const { orders, started } = node.run('unpark');
+    expect([orders.filter(order => order.includes('muster-request-')), started]).toEqual([
+      [jointRequest],
+      ['app.service', 'queue.service'],
+    ]);
   });
 
   test('they need no target while they wait for muster-unpark.service', () => {
