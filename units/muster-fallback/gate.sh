@@ -33,13 +33,19 @@ may_park() {
 does_request_win() {
   if [ -e "$folder/boot-waits.$boot" ]; then
     is_active muster-requested.target
-  # The stop of the target waits for that of a muster that hangs.
   elif has_stop_job muster-waiting.target; then
-    # The marks of a hold may be on a slow disk, so this reads them only for a request, and then asks again.
-    is_active muster-requested.target && [ -z "$(why_held)" ] && is_active muster-requested.target
+    # That job waits for the stop of a muster that hangs.
+    is_requested_and_not_held
   else
     is_stopped muster-waiting.target && is_active muster-requested.target
   fi
+}
+
+# The marks of a hold may be on a slow disk. So this reads them only if there is a request, and then asks for that again.
+is_requested_and_not_held() {
+  is_active muster-requested.target || return 1
+  [ -z "$(why_held)" ] || return 1
+  is_active muster-requested.target
 }
 
 has_new_request() {

@@ -1,4 +1,4 @@
-# Requests the chosen units, all at once or one by one. src/start/gate/parking/pending-starts.ts has the same rules.
+# Requests the chosen units, all at once or one by one. src/start/gate/parking/pending-starts.ts does that for muster.
 
 start_units() { # UNITS
   needs_one_transaction=$([ -z "$still_refusing" ] && may_unit_overtake "$1" && echo yes)
@@ -108,12 +108,12 @@ request_start() { # JOB_MODE UNITS
   return "$request_status"
 }
 
-# A plain request has one transaction for each unit, so a unit that an earlier one pulls in would not wait for those between.
+# A plain request has one transaction for each unit. So if the first unit pulls in the third, that one would not wait for the second.
 send_start_through_one_target() { # UNITS
   # The time makes the name new, because systemd would not read the file of a loaded target again.
   read_uptime
   target=$(request_target_name "$now")
-  # A retry of the target could not leave out the oneshots that have finished meanwhile.
+  # The 0 forbids a retry, which could not leave out the oneshots that have finished meanwhile.
   replace_file "$runtime_units/$target" "$(request_target_head 'the parked units' "$1")" && send_start fail "$target" 0
   target_status=$?
   rm -f "$runtime_units/$target"

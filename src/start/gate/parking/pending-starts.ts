@@ -1,6 +1,6 @@
 /**
  * Decides which waiting units still have to start, and requests them. A stop wins, and in doubt a unit stays down.
- * units/muster-fallback/pending-starts.sh and start-units.sh have the same rules.
+ * units/muster-fallback/pending-starts.sh has the same rules, and start-units.sh sends the requests of that script.
  */
 import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
