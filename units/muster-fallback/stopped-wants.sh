@@ -73,13 +73,9 @@ request_target_name() { # UNIT
   printf 'muster-request-%s-%s.target\n' $$ "$1" | tr @ :
 }
 
-request_target_head() { # WHAT UNITS
-  printf '%s\n' '[Unit]' "Description=Request for $1 (muster)" DefaultDependencies=no StopWhenUnneeded=yes "Requires=$2"
-}
-
 request_target_text() { # UNIT
-  request_target_head "$1" "$1"
-  printf '%s\n' "Conflicts=${omitted# }"
+  printf '%s\n' '[Unit]' "Description=Request for $1 (muster)" DefaultDependencies=no StopWhenUnneeded=yes
+  printf '%s\n' "Requires=$1" "Conflicts=${omitted# }"
   has_word "$daemons" "$1" || return 0
   # The daemon may pull in a waiting unit only through a stopped one.
   printf 'Wants=%s\n' "$(without "$daemons $stopped" "$(only "$(requested_with "$1")" "$(units_that_waited)")")"

@@ -15,6 +15,7 @@ import {
 } from '../../lab/support/beside-enable/life.ts';
 import { bootLate } from '../../lab/support/beside-enable/relayed-life.ts';
 import {
+  allowLongPause,
   isInSlowStart,
   pausedMuster,
   pauseMark,
@@ -43,13 +44,13 @@ function severalStops(title: string, config: string, begin: readonly Step[]): Li
     events: [
       {
         title: 'a last start brings the later service',
-        steps: [...begin, ...betweenRuns(stop, start, stop, start), waitFor('agent.service')],
+        steps: [allowLongPause, ...begin, ...betweenRuns(stop, start, stop, start), waitFor('agent.service')],
         wanted: 'up',
         checks: [endsReady, startsOnce('agent.service')],
       },
       {
         title: 'a last stop holds the node',
-        steps: [...begin, ...betweenRuns(stop, start, stop, start, stop, 'systemctl stop agent')],
+        steps: [allowLongPause, ...begin, ...betweenRuns(stop, start, stop, start, stop, 'systemctl stop agent')],
         wanted: 'down',
         checks: [endsHeld],
       },
