@@ -97,7 +97,7 @@ restart_failed_sockets() {
   start_pending_units "$(find_pending_starts "$sockets")"
 }
 
-# Requests these units in the order of the list. Sets `stopped`, and `start_times` for `start_units`.
+# Requests these units in the order of the list. Sets `stopped`, and `unstarted` for `mark_before_request`.
 start_pending_units() { # UNITS
   stopped=
   due=$(lines_of "$1")
@@ -111,7 +111,7 @@ start_pending_units() { # UNITS
   units=$(without "$stopped" "$units")
   [ -n "$units" ] || return 0
   printf 'requesting the parked units: %s\n' "$units"
-  start_times=$(show_each InactiveExitTimestampMonotonic "$units" | sed 's/ .*=/=/')
+  unstarted=$(show_each InactiveExitTimestampMonotonic "$units" | sed -n 's/ .*=0$//p')
   # A unit that has failed again and again would be refused for its start limit, and that fails its trigger too.
   triggered=$(units_in "$(printf %s "$units" | tr ' ' '\n' | grep -E '\.(socket|path|automount)$')" Triggers)
   # shellcheck disable=SC2086

@@ -1,7 +1,7 @@
 # Requests the chosen units, all at once or one by one. src/start/gate/parking/pending-starts.ts does that for muster.
 
 start_units() { # UNITS
-  needs_one_transaction=$([ -z "$still_refusing" ] && may_unit_overtake "$1" && echo yes)
+  pulled_in_by_others=$(those_pulled_in_by_others "$1")
   # On a busy node, the questions since `find_stops` take long enough for another stop.
   for _ in 1 2 3 4 5; do
     [ "$(stop_times)" != "$known_stops" ] || break
@@ -16,7 +16,11 @@ start_units() { # UNITS
   [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
   stop_units_overruled_by_services "$(without "$daemons" "$(only "$indispensable" "$1")")"
   find_stopped_wants "$(only "$1" "$daemons")"
-  alone="$pulling $wanting_cluster"
+  alone=$(only "$pulling $wanting_cluster" "$1")
+  if [ -n "$pulled_in_by_others$alone" ]; then while_jobs_are_held send_requests "$1"; else send_requests "$1"; fi
+}
+
+send_requests() { # UNITS
   if ! may_request; then
     stopped="$stopped $1"
     return 1
@@ -24,7 +28,7 @@ start_units() { # UNITS
   unrequested=$1 transaction='' marked_early=''
   trap end_requests TERM
   mark_before_request "$1"
-  if [ "$(without "$alone" "$1")" = "$1" ]; then request_start fail "$1"; else request_one_by_one "$1"; fi
+  if [ -z "$alone" ]; then request_start fail "$1"; else request_one_by_one "$1"; fi
   requests_status=$?
   trap refuse_again_and_end TERM
   return "$requests_status"
@@ -41,9 +45,8 @@ end_requests() {
 }
 
 request_one_by_one() { # UNITS
-  refused=0 needs_one_transaction=''
+  refused=0
   for next_unit in $1; do
-    if has_had_its_request "$next_unit"; then continue; fi
     job_mode=fail
     if has_word "$alone" "$next_unit"; then job_mode=$(has_requirements "$next_unit" "$1" && echo ignore-requirements); fi
     if ! may_request; then
@@ -55,15 +58,6 @@ request_one_by_one() { # UNITS
   return "$refused"
 }
 
-# An earlier request may have pulled the unit in, or muster-unpark.service may have requested it too.
-has_had_its_request() { # UNIT
-  if has_word "$daemons" "$1"; then return 1; fi
-  if ! has_word "$unrequested" "$1" && has_job "$1"; then return 0; fi
-  started_at=$(property "$1" InactiveExitTimestampMonotonic)
-  # A silent systemd proves no start, and systemd forgets the times of a unit that nothing refers to.
-  [ -n "$start_times" ] && [ "${started_at:-0}" != 0 ] && ! has_word "$start_times" "$1=$started_at"
-}
-
 may_request() {
   is_followed_start_in_force && is_decision_in_force
 }
@@ -71,7 +65,6 @@ may_request() {
 # A stop of the cluster may end this script, and the list must then show that this stop took the jobs.
 # Call this as late as possible, because the stop of a marked unit without a job looks like that of the cluster.
 mark_before_request() { # UNITS
-  unstarted=$(printf '%s\n' "$start_times" | sed -n 's/=0$//p')
   # A queued unit that has run before, or that nothing pulls in, would get no further start.
   marked_early=$(only "$1" "$(only "$unstarted" "$(listed_with 'enabled watched')")")
   add_queued "$marked_early"
@@ -88,9 +81,7 @@ keep_rest_parked() {
 
 request_start() { # JOB_MODE UNITS
   transaction=
-  if [ -n "$needs_one_transaction" ]; then
-    transaction=$(send_start_through_one_target "$2")
-  elif [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then
+  if [ -z "$omitted$still_refusing" ] || [ "$1" != fail ]; then
     transaction=$(send_start "$@")
   elif ! transaction=$(send_start_through_targets "$2"); then
     # If systemd refuses a target, the start of that unit matters more than the stop.
@@ -108,34 +99,12 @@ request_start() { # JOB_MODE UNITS
   return "$request_status"
 }
 
-# A plain request has one transaction for each unit. So if the first unit pulls in the third, that one would not wait for the second.
-send_start_through_one_target() { # UNITS
-  # The time makes the name new, because systemd would not read the file of a loaded target again.
-  read_uptime
-  target=$(request_target_name "$now")
-  # The 0 forbids a retry, which could not leave out the oneshots that have finished meanwhile.
-  replace_file "$runtime_units/$target" "$(request_target_head 'the parked units' "$1")" && send_start fail "$target" 0
-  target_status=$?
-  rm -f "$runtime_units/$target"
-  [ "$target_status" != 0 ] || return 0
-  [ "$target_status" != 1 ] || wait_for_systemd || return
-  # systemd refuses the target if it refuses one of the units.
-  unfinished=$(without "$(those_finished_oneshots "$1")" "$1")
-  [ -z "$unfinished" ] || send_start fail "$unfinished"
-}
-
-# The parked units wait for muster-unpark.service, and a request for a daemon gives that unit a job.
-may_unit_overtake() { # UNITS
-  [ -z "$(only "$daemons" "$1")" ] && ! has_job muster-unpark.service || return 1
-  [ -n "$(only "$1" "$(units_in "$(requested_with "$1")" Wants,Requires,BindsTo)")" ]
-}
-
 # Prints the transaction. A retry leaves out the units that have got their job, because they may have run by then.
-send_start() { # JOB_MODE UNITS [RETRY_COUNTDOWN]
+send_start() { # JOB_MODE UNITS
   to_start=$2 start_reply=''
   # A stop of the cluster ends this subshell too, and `end_requests` needs the jobs that exist by then.
   trap 'printf "%s\n" "$start_reply"; exit 143' TERM
-  for starts_left in ${3:-2 1 0}; do
+  for starts_left in 2 1 0; do
     # shellcheck disable=SC2086
     start_reply=$(systemctl start --no-block --show-transaction --job-mode="$1" -- $to_start 2>&1)
     start_status=$?

@@ -7,7 +7,7 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** Known to systemd 239-61 of RHEL 8, the oldest supported one. */
 export const directives = words(`
-  After Also Before BindReadOnlyPaths BindsTo CapabilityBoundingSet ConditionKernelCommandLine ConditionPathExists ConditionPathExistsGlob
+  After Also Before BindReadOnlyPaths BindsTo CapabilityBoundingSet CollectMode ConditionKernelCommandLine ConditionPathExists ConditionPathExistsGlob
   Conflicts DefaultDependencies Description DeviceAllow
   DevicePolicy Documentation Environment EnvironmentFile ExecCondition ExecReload ExecStart ExecStartPost ExecStartPre ExecStop ExecStopPost IPAddressDeny
   IgnoreOnIsolate IgnoreSIGPIPE KeyringMode KillMode KillSignal LimitMEMLOCK LockPersonality LogLevelMax MemoryDenyWriteExecute NoNewPrivileges NotifyAccess

@@ -38,8 +38,6 @@ const defaults = {
   StartedMeanwhile: '',
   /** No property of systemd. Somebody stops that unit right before this one is requested. */
   StoppedMeanwhile: '',
-  /** No property of systemd. A request for this unit gives that unit a job too. */
-  PullsIn: '',
   /** No property of systemd. What ends the `systemctl start` that has just requested this unit. */
   RequestEndsWith: '' as '' | 're-exec' | 'SIGTERM',
   StopWhenUnneeded: 'no',

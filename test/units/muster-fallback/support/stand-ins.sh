@@ -44,7 +44,6 @@ _start() { # UNIT
   _load "$1"
   [ "$LoadState" != bad-setting ] || return 1
   case $_options in *--show-transaction*) printf 'Enqueued anchor job 900 %s/start.\n' "$1" >&2 ;; esac
-  [ -z "$PullsIn" ] || printf 'Enqueued auxiliary job 904 %s/start.\n' "$PullsIn" >&2
   [ -z "$StoppedMeanwhile" ] || _overrule_stop_of "$StoppedMeanwhile"
   case $1 in *.target) _change "$1" ActiveState=active ;; *) _change "$1" Job=900 ;; esac
   case $1 in corosync.service | pacemaker.service) _request_cluster ;; esac

@@ -1,0 +1,36 @@
+# Keeps the requested units from starting until all of them have their jobs.
+#
+# Each unit gets a transaction of its own. If the first unit pulls in the third, that one would not wait for the second.
+# It could also have finished before its own request, and run twice.
+
+# What a daemon pulls in waits for muster-unpark.service, as src/start/gate/parking/order-drop-ins.ts explains.
+those_pulled_in_by_others() { # UNITS
+  other_units=$(without "$daemons" "$1")
+  only "$(units_in "$(requested_with "$other_units")" Wants,Requires,BindsTo)" "$other_units"
+}
+
+while_jobs_are_held() { # COMMAND UNITS
+  # The time makes the name new, because systemd would not read the file of a loaded unit again.
+  read_uptime
+  order_holder=muster-look-at-requests-$$-$now.service
+  start_order_holder "$(without "$daemons" "$2")"
+  "$@"
+  held_status=$?
+  with_retries stop_alone "$order_holder"
+  rm -f "$runtime_units/$order_holder"
+  return "$held_status"
+}
+
+# The start of the units matters more than their order, so a full /run or a refusal changes nothing else.
+start_order_holder() { # UNITS
+  replace_file "$runtime_units/$order_holder" "$(order_holder_text "$1")" 2>/dev/null || return 0
+  with_retries systemctl start --no-block --job-mode=fail -- "$order_holder"
+}
+
+# The holder ends by itself if this script dies or hangs. src/system/systemd/dbus/order-holders.ts has those of muster.
+order_holder_text() { # UNITS
+  printf '%s\n' '[Unit]' 'Description=Wait for the requests of the parked units (muster)' "Before=$1" \
+    DefaultDependencies=no Conflicts=shutdown.target IgnoreOnIsolate=yes CollectMode=inactive-or-failed \
+    '[Service]' Type=oneshot TimeoutStartSec=2min Environment=PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+    "ExecStart=-/bin/sh -c 'while [ -d /proc/$$ ]; do sleep 1; done'"
+}
