@@ -3,17 +3,19 @@
 # Each unit gets a transaction of its own. If the first unit pulls in the third, that one would not wait for the second.
 # It could also have finished before its own request, and run twice.
 
+# Sets `units_to_hold` to all that the requests would start, and `pulled_in_by_others` to a part of those.
 # What a daemon pulls in waits for muster-unpark.service, as src/start/gate/parking/order-drop-ins.ts explains.
-those_pulled_in_by_others() { # UNITS
-  other_units=$(without "$daemons" "$1")
-  only "$(units_in "$(requested_with "$other_units")" Wants,Requires,BindsTo)" "$other_units"
+find_units_to_hold() { # UNITS
+  # systemd cannot delay a device, and warns of such an order.
+  units_to_hold=$(without '' "$(requested_with "$(without "$daemons" "$1")" | tr ' ' '\n' | grep -v '\.device$')")
+  pulled_in_by_others=$(only "$(units_in "$units_to_hold" Wants,Requires,BindsTo)" "$units_to_hold")
 }
 
-while_jobs_are_held() { # COMMAND UNITS
+while_jobs_are_held() { # COMMAND...
   # The time makes the name new, because systemd would not read the file of a loaded unit again.
   read_uptime
   order_holder=muster-look-at-requests-$$-$now.service
-  start_order_holder "$(without "$daemons" "$2")"
+  start_order_holder
   "$@"
   held_status=$?
   with_retries stop_alone "$order_holder"
@@ -21,16 +23,16 @@ while_jobs_are_held() { # COMMAND UNITS
   return "$held_status"
 }
 
-# The start of the units matters more than their order, so a full /run or a refusal changes nothing else.
-start_order_holder() { # UNITS
-  replace_file "$runtime_units/$order_holder" "$(order_holder_text "$1")" 2>/dev/null || return 0
+# The start of the units matters more than their order, so the requests also follow a full /run or a refusal.
+start_order_holder() {
+  replace_file "$runtime_units/$order_holder" "$(order_holder_text)" 2>/dev/null || return 0
   with_retries systemctl start --no-block --job-mode=fail -- "$order_holder"
 }
 
 # The holder ends by itself if this script dies or hangs. src/system/systemd/dbus/order-holders.ts has those of muster.
-order_holder_text() { # UNITS
-  printf '%s\n' '[Unit]' 'Description=Wait for the requests of the parked units (muster)' "Before=$1" \
+order_holder_text() {
+  printf '%s\n' '[Unit]' 'Description=Wait for the requests of the parked units (muster)' "Before=$units_to_hold" \
     DefaultDependencies=no Conflicts=shutdown.target IgnoreOnIsolate=yes CollectMode=inactive-or-failed \
     '[Service]' Type=oneshot TimeoutStartSec=2min Environment=PATH=/usr/sbin:/usr/bin:/sbin:/bin \
-    "ExecStart=-/bin/sh -c 'while [ -d /proc/$$ ]; do sleep 1; done'"
+    "ExecStart=-/bin/sh -c 'while [ -d /proc/$$ ]; do sleep 1; done'" "ExecStopPost=-/bin/rm -f $runtime_units/$order_holder"
 }

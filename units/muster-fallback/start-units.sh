@@ -1,7 +1,7 @@
 # Requests the chosen units, all at once or one by one. src/start/gate/parking/pending-starts.ts does that for muster.
 
 start_units() { # UNITS
-  pulled_in_by_others=$(those_pulled_in_by_others "$1")
+  find_units_to_hold "$1"
   # On a busy node, the questions since `find_stops` take long enough for another stop.
   for _ in 1 2 3 4 5; do
     [ "$(stop_times)" != "$known_stops" ] || break
@@ -47,6 +47,8 @@ end_requests() {
 request_one_by_one() { # UNITS
   refused=0
   for next_unit in $1; do
+    # The holder cannot delay a start that has begun before it, and it may be missing.
+    [ -z "$(those_finished_oneshots "$next_unit")" ] || continue
     job_mode=fail
     if has_word "$alone" "$next_unit"; then job_mode=$(has_requirements "$next_unit" "$1" && echo ignore-requirements); fi
     if ! may_request; then

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { orderHolderPrefix } from '../../../src/system/muster-units.ts';
 import type { Machine } from './support/machine.ts';
-import { clusterRuns, fallBack, parkedNode, stopCluster, sysinitId } from './support/scenes.ts';
+import { clusterRuns, ended, fallBack, parkedNode, stopCluster, sysinitId } from './support/scenes.ts';
 
 const units = ['app.service', 'queue.service', 'worker.service'];
 const runtimeUnits = '/run/systemd/system';
@@ -45,6 +45,20 @@ test.each([
   ]);
   expect(node.readWrittenSetting('Before')).toEqual(units);
   expect(readdirSync(`${node.root}${runtimeUnits}`)).toEqual([]);
+});
+
+test('the holder also names a unit that is only pulled in, but no device', () => {
+  const node = nodeWithParkedUnits();
+  node.set('app.service', { Wants: 'db.service dev-sdb.device' });
+  fallBack(node);
+  expect(node.readWrittenSetting('Before')).toEqual([...units, 'db.service']);
+});
+
+test('a oneshot that has finished since the choice of the units gets no single request', () => {
+  const node = nodeWithParkedUnits();
+  wantStoppedUnit(node);
+  node.beforeCommand('start', () => node.set('worker.service', ended));
+  expect(fallBack(node).started).toEqual([corosync, pacemaker, 'app.service', 'queue.service']);
 });
 
 test('units that do not pull each other in need no holder', () => {

@@ -1,8 +1,17 @@
 /** The fallback requests a parked unit that pulls in another one. */
+import { expect } from 'vitest';
 import { startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { cutShort } from '../../lab/support/beside-enable/events/fallback.ts';
 import { breakMuster, repairMuster } from '../../lab/support/beside-enable/fault-steps.ts';
-import { bootAndPark, onDummies, parksSoon, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
+import {
+  bootAndPark,
+  onDummies,
+  parksSoon,
+  withMuster,
+  type Check,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
@@ -42,6 +51,38 @@ const wantedOneshot: Life = {
   ],
 };
 
+const killsFallback = `#!/bin/sh
+case $* in start*--job-mode=fail*app.service)
+  rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl "$@"; exec /bin/systemctl kill -s KILL muster-fallback ;;
+esac
+exec /bin/systemctl "$@"
+`;
+
+const holderEndsByItself: Check = async muster => {
+  expect(await muster.journal()).toMatch(/Finished .*Wait for the requests of the parked units/);
+  expect(await muster.execChecked(['ls', '/run/systemd/system'])).not.toContain('muster-look-at-');
+};
+
+const killBetweenRequests: Life = {
+  ...wantedOneshot,
+  title: 'a kill of the fallback between two requests',
+  events: [
+    {
+      title: 'leaves no job held',
+      steps: [
+        ...bootAndPark,
+        'systemctl stop cache',
+        withMuster(node => node.write('/usr/sbin/systemctl', killsFallback, 0o755)),
+        withMuster(
+          `${cutShort}; systemctl kill --kill-who=main -s KILL muster; ${until('test -L /usr/sbin/systemctl')}`,
+        ),
+      ],
+      wanted: 'up',
+      checks: [startsOnce('import.service'), holderEndsByItself],
+    },
+  ],
+};
+
 /** The name has a backslash, as that of a mount may have. The unit fails if it starts ahead of its order. */
 const worker = String.raw`mail\x2dworker`;
 
@@ -71,4 +112,4 @@ const wantedAheadOfTurn: Life = {
   })),
 };
 
-compareBesideEnable([wantedOneshot, wantedAheadOfTurn]);
+compareBesideEnable([wantedOneshot, killBetweenRequests, wantedAheadOfTurn]);
