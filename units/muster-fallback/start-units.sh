@@ -119,10 +119,15 @@ send_start() { # JOB_MODE UNITS
   return "$start_status"
 }
 
-# A requirement that is bound to the unit can start only once that unit has its job.
+# An upcoming requirement counts as met if the unit need not wait for it, or if it is bound to the unit and cannot start sooner.
+# src/start/gate/parking/missing-requirements.ts has the same rule.
 has_requirements() { # UNIT THOSE_THAT_GET_A_REQUEST
-  bound_to_unit=$(only "$2" "$(units_in "$1" BoundBy)")
-  for required in $(those_down "$(without "$bound_to_unit" "$(units_in "$1" Requires,BindsTo,Requisite | grep -v '\.slice$')")"); do
+  needed_first=$(without "$(units_in "$1" BoundBy)" "$(units_in "$1" After,BindsTo)")
+  upcoming=$(without "$needed_first" "$2")
+  passable=$(only "$alone" "$upcoming")
+  starting_alone=$(reach "$1" Requires,BindsTo,Requisite those_passable)
+  all_required=$(units_in "$starting_alone" Requires,BindsTo,Requisite | grep -v '\.slice$')
+  for required in $(those_down "$(without "$upcoming" "$all_required")"); do
     read_facts "$(show_each "$fact_names" "$required")"
     is_finished_oneshot || return 1
   done

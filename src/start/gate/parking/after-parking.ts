@@ -61,7 +61,8 @@ export class ParkedUnitStarter {
 
   async #startOtherUnits(): Promise<void> {
     const { ports, stop } = this.#context;
-    await startParkedUnits({ isDue: await this.readWhichStartWithoutCluster() }, ports, stop.signal);
+    const isDue = await this.readWhichStartWithoutCluster();
+    await startParkedUnits({ isDue, isClusterLeftDown: true }, ports, stop.signal);
   }
 
   /** A unit starts without the cluster if corosync cannot start, or if a prerequisite waits for the unit. */

@@ -3,14 +3,30 @@ import type { Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
 import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
-/** One of the `pending` units counts as met if it is bound to the unit, because it cannot start any sooner. */
+interface UpcomingStarts {
+  /** The units that muster is still going to request. */
+  readonly units: readonly string[];
+  /** Their requests pull nothing in either. */
+  readonly alone: ReadonlySet<string>;
+}
+
+/** An upcoming requirement counts as met if the unit need not wait for it, or if it is bound to the unit and cannot start sooner. */
 export async function areRequirementsMet(
-  { requires, bindsTo, requisite, boundBy }: UnitFacts,
-  pending: readonly string[],
+  root: UnitFacts,
+  upcoming: UpcomingStarts,
   systemd: Systemd,
 ): Promise<boolean> {
-  const missing = await findMissing([...requires, ...bindsTo, ...requisite], systemd);
-  return missing.every(({ name }) => boundBy.includes(name) && pending.includes(name));
+  const neededFirst = [...root.after, ...root.bindsTo].filter(unit => !root.boundBy.includes(unit));
+  const startingAlone = new Map([[root.name, root]]);
+  for (const { requires, bindsTo, requisite } of startingAlone.values()) {
+    for (const requirement of await findMissing([...requires, ...bindsTo, ...requisite], systemd)) {
+      const { name } = requirement;
+      if (startingAlone.has(name)) continue;
+      if (!upcoming.units.includes(name) || neededFirst.includes(name)) return false;
+      if (upcoming.alone.has(name)) startingAlone.set(name, requirement);
+    }
+  }
+  return true;
 }
 
 /**

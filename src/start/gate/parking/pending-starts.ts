@@ -69,7 +69,7 @@ export async function waitForStartJobs(
   await withTimeout(settleAllLoggingErrors(ends), startTimeoutMs, clock, signal);
 }
 
-interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'findLeftOut' | 'startUnit'> {
+interface EarlyStarts extends Pick<PendingStarts, 'daemons' | 'findLeftOut' | 'isClusterLeftDown' | 'startUnit'> {
   readonly isDue: (parked: ParkedUnit) => boolean;
 }
 
@@ -99,6 +99,8 @@ export interface PendingStarts {
   readonly daemons?: readonly string[];
   /** True if all services of muster.yaml have had their turn, so that a unit may pull them in. */
   readonly isAfterServices?: boolean;
+  /** True if only the `due` units start, and the other listed ones go on waiting. */
+  readonly isClusterLeftDown?: boolean;
   /** Returns the units that must not start with a unit. That may be the unit itself. */
   readonly findLeftOut?: (unit: UnitFacts) => Promise<string[]>;
   /** Replaces the plain request for a unit. */
@@ -115,10 +117,12 @@ interface WithheldStarts {
 
 /** Requests those of the `due` units that still have to start, except the services of muster.yaml. */
 export async function requestPendingStarts(
-  { due, listed, daemons = [], isAfterServices = false, startUnit, findLeftOut = leaveNothingOut }: PendingStarts,
+  starts: PendingStarts,
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<WithheldStarts> {
+  const { due, listed, daemons = [], startUnit, findLeftOut = leaveNothingOut } = starts;
+  const { isAfterServices = false, isClusterLeftDown = false } = starts;
   const { systemd } = ports;
   const startPlainly = startUnit ?? (async unit => retryAsDependency(unit, await systemd.start(unit), systemd, signal));
   const others = due.filter(({ role }) => role !== 'own');
@@ -126,6 +130,7 @@ export async function requestPendingStarts(
   const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
   if (pending.length === 0) return withheld;
   const units = pending.map(({ unit }) => unit);
+  const upcomingUnits = isClusterLeftDown ? units : listed.map(({ unit }) => unit);
 
   const requestOne = async (entry: ParkedUnit, readStops: StopReader): Promise<unknown> => {
     const { unit, role } = entry;
@@ -134,7 +139,8 @@ export async function requestPendingStarts(
     if (leftOut.includes(facts.id)) return undefined;
     const { stopped, pulling, unstopped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);
-    if (pulling.has(unit) && !(await areRequirementsMet(facts, units, systemd))) return undefined;
+    const upcoming = { units: upcomingUnits, alone: pulling };
+    if (pulling.has(unit) && !(await areRequirementsMet(facts, upcoming, systemd))) return undefined;
 
     // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
     const pullsAllIn = facts.refuseManualStart && isAfterServices;

@@ -3,6 +3,7 @@ import { hasState, neverStarts, startInOrder } from '../../lab/support/beside-en
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   bootAndPark,
+  defaultConfig,
   onDummies,
   parksSoon,
   sanReturns,
@@ -95,4 +96,32 @@ const boundRequirement: Life = {
   ],
 };
 
-compareBesideEnable([timers, throughCorosync, boundRequirement]);
+function laterRequirement(title: string, earlier: string, services: string): Life {
+  return {
+    ...onDummies,
+    title: `${title} requires a later one, which wants a stopped one`,
+    config: `${defaultConfig}  spool: { path: /srv }\nbootWait: 3s\nservices: [${services}]\n`,
+    site: {
+      'agent.service': oneshot({ unit: ['After=pacemaker.service'] }),
+      'app.service': oneshot({ unit: [`After=${earlier}`, 'Requires=sidecar.service'] }),
+      'sidecar.service': oneshot({ unit: ['After=app.service', 'Wants=statd.service'] }),
+    },
+    files: unitFiles({ 'statd.service': oneshot({ install: '' }) }),
+    events: [
+      {
+        title: 'both start',
+        steps: [...stopStatd, sanReturns],
+        wanted: 'up',
+        checks: [startInOrder('app', 'sidecar'), hasState('statd.service', 'inactive')],
+      },
+    ],
+  };
+}
+
+compareBesideEnable([
+  timers,
+  throughCorosync,
+  boundRequirement,
+  laterRequirement('a unit', 'pacemaker.service', 'corosync, pacemaker'),
+  laterRequirement('a late unit', 'agent.service', 'corosync, pacemaker, { unit: agent, requires: [spool] }'),
+]);

@@ -10,11 +10,11 @@ import { chooseSeeds, playInParallel, reportFailedSeed } from '../support/seeds.
  * They have a unit that refuses requests, a conflict, a failed requirement, a first service that pacemaker pulls in, and
  * a stop of a service that has started ahead of its turn. The others have a partial start, sockets with an alias,
  * a helper behind a service with `requires`, and a provider of the ring address. In the next three, muster cannot run.
- * The last three have a prelude.
+ * The three after those have a prelude. In the last two, a unit requires a later one, which wants a stopped one.
  */
 const fixedSeeds = [
   1084, 3042, 3109, 592107829, 901682, 5016879, 7100123, 8400788, 9306708, 9200124, 11000016, 11000185, 23000001,
-  22000457, 24000020, 20000012,
+  22000457, 24000020, 20000012, 79091813, 79091878,
 ];
 const seeds = chooseSeeds('MUSTER_SITES', fixedSeeds);
 
