@@ -45,12 +45,17 @@ end_requests() {
 }
 
 request_one_by_one() { # UNITS
-  refused=0
-  for next_unit in $1; do
+  all_requested=$1 refused=0
+  # shellcheck disable=SC2086
+  set -- $1
+  for next_unit; do
+    shift
     # The holder cannot delay a start that has begun before it, and it may be missing.
     [ -z "$(those_finished_oneshots "$next_unit")" ] || continue
     job_mode=fail
-    if has_word "$alone" "$next_unit"; then job_mode=$(has_requirements "$next_unit" "$1" && echo ignore-requirements); fi
+    if has_word "$alone" "$next_unit"; then
+      job_mode=$(has_requirements "$next_unit" "$all_requested" "$*" && echo ignore-requirements)
+    fi
     if ! may_request; then
       keep_rest_parked
       return 1
@@ -119,15 +124,15 @@ send_start() { # JOB_MODE UNITS
   return "$start_status"
 }
 
-# An upcoming requirement counts as met if the unit need not wait for it, or if it is bound to the unit and cannot start sooner.
-# src/start/gate/parking/missing-requirements.ts has the same rule.
-has_requirements() { # UNIT THOSE_THAT_GET_A_REQUEST
-  needed_first=$(without "$(units_in "$1" BoundBy)" "$(units_in "$1" After,BindsTo)")
-  upcoming=$(without "$needed_first" "$2")
+# src/start/gate/parking/missing-requirements.ts has the same rule, and explains it.
+has_requirements() { # UNIT ALL_THAT_GET_A_REQUEST THOSE_AFTER_THE_UNIT
+  bound_to_unit=$(only "$2" "$(units_in "$1" BoundBy)")
+  upcoming=$(without "$(units_in "$1" After)" "$3")
   passable=$(only "$alone" "$upcoming")
-  starting_alone=$(reach "$1" Requires,BindsTo,Requisite those_passable)
-  all_required=$(units_in "$starting_alone" Requires,BindsTo,Requisite | grep -v '\.slice$')
-  for required in $(those_down "$(without "$upcoming" "$all_required")"); do
+  starting_alone=$(reach "$1" Requires those_passable)
+  needed_first=$(without "$upcoming" "$(units_in "$starting_alone" Requires | grep -v '\.slice$')")
+  needed_first="$needed_first $(units_in "$starting_alone" BindsTo,Requisite)"
+  for required in $(those_down "$(without "$starting_alone $bound_to_unit" "$needed_first")"); do
     read_facts "$(show_each "$fact_names" "$required")"
     is_finished_oneshot || return 1
   done

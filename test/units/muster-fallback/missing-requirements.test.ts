@@ -14,6 +14,8 @@ interface Case {
   readonly units: Units;
   /** The units that want the stopped one. */
   readonly alone?: readonly string[];
+  /** The units with a request, in their order. */
+  readonly pending?: readonly string[];
   readonly starts: boolean;
 }
 
@@ -43,13 +45,26 @@ test.for<Case>([
   },
   { requirement: 'has to come first', units: { [app]: { ...requiresSidecar, after: [sidecar] } }, starts: false },
   { requirement: 'would stop it while down', units: { [app]: { bindsTo: [sidecar] } }, starts: false },
-])('if its requirement $requirement, the unit starts: $starts', async ({ units, alone = [app, sidecar], starts }) => {
+  {
+    requirement: 'has had its turn in vain',
+    units: { [app]: requiresSidecar, [sidecar]: { loadState: 'bad-setting' } },
+    pending: [sidecar, app],
+    starts: false,
+  },
+  {
+    requirement: 'is bound to a still later unit',
+    units: { [app]: requiresSidecar, [sidecar]: { bindsTo: [helper] } },
+    pending: [app, sidecar, helper],
+    starts: false,
+  },
+])('if its requirement $requirement, the unit starts: $starts', async row => {
+  const { units, alone = [app, sidecar], pending = [app, sidecar], starts } = row;
   const all: Units = { [pacemaker]: { activeState: 'active' }, [sidecar]: {}, [helper]: {}, ...units };
   const systemd = systemdOf(all) as Systemd;
-  const upcoming = { units: [app, sidecar], alone: new Set(alone) };
-  expect(await areRequirementsMet(await systemd.unit(app), upcoming, systemd)).toBe(starts);
+  const others = { pending, upcoming: pending.slice(pending.indexOf(app) + 1), alone: new Set(alone) };
+  expect(await areRequirementsMet(await systemd.unit(app), others, systemd)).toBe(starts);
 
-  const node = parkedNode(`${app} follows`, `${sidecar} follows`);
+  const node = parkedNode(...pending.map(unit => `${unit} follows`));
   showUnits(node, all);
   node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
   node.set('stopped.service', { WantedBy: alone.join(' ') });

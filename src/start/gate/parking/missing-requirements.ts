@@ -3,27 +3,30 @@ import type { Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
 import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
-interface UpcomingStarts {
-  /** The units that muster is still going to request. */
-  readonly units: readonly string[];
-  /** Their requests pull nothing in either. */
+interface OtherStarts {
+  /** All units of the present round of requests. */
+  readonly pending: readonly string[];
+  /** The units that get their request after this one, in that round or in a later one. */
+  readonly upcoming: readonly string[];
+  /** The units whose request pulls nothing in. */
   readonly alone: ReadonlySet<string>;
 }
 
-/** An upcoming requirement counts as met if the unit need not wait for it, or if it is bound to the unit and cannot start sooner. */
-export async function areRequirementsMet(
-  root: UnitFacts,
-  upcoming: UpcomingStarts,
-  systemd: Systemd,
-): Promise<boolean> {
-  const neededFirst = [...root.after, ...root.bindsTo].filter(unit => !root.boundBy.includes(unit));
+/**
+ * A missing unit counts as met if it is bound to the `root`, because it cannot start any sooner. So does an upcoming
+ * unit behind Requires=, unless the `root` is ordered after it.
+ */
+export async function areRequirementsMet(root: UnitFacts, others: OtherStarts, systemd: Systemd): Promise<boolean> {
+  const bound = root.boundBy.filter(unit => others.pending.includes(unit));
+  const upcoming = others.upcoming.filter(unit => !root.after.includes(unit));
   const startingAlone = new Map([[root.name, root]]);
   for (const { requires, bindsTo, requisite } of startingAlone.values()) {
-    for (const requirement of await findMissing([...requires, ...bindsTo, ...requisite], systemd)) {
+    const neededFirst = [...bindsTo, ...requisite];
+    for (const requirement of await findMissing([...requires, ...neededFirst], systemd)) {
       const { name } = requirement;
-      if (startingAlone.has(name)) continue;
-      if (!upcoming.units.includes(name) || neededFirst.includes(name)) return false;
-      if (upcoming.alone.has(name)) startingAlone.set(name, requirement);
+      if (startingAlone.has(name) || bound.includes(name)) continue;
+      if (!upcoming.includes(name) || neededFirst.includes(name)) return false;
+      if (others.alone.has(name)) startingAlone.set(name, requirement);
     }
   }
   return true;

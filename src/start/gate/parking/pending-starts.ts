@@ -121,8 +121,7 @@ export async function requestPendingStarts(
   ports: PendingStartPorts,
   signal: AbortSignal,
 ): Promise<WithheldStarts> {
-  const { due, listed, daemons = [], startUnit, findLeftOut = leaveNothingOut } = starts;
-  const { isAfterServices = false, isClusterLeftDown = false } = starts;
+  const { due, listed, daemons = [], isAfterServices = false, startUnit, findLeftOut = leaveNothingOut } = starts;
   const { systemd } = ports;
   const startPlainly = startUnit ?? (async unit => retryAsDependency(unit, await systemd.start(unit), systemd, signal));
   const others = due.filter(({ role }) => role !== 'own');
@@ -130,7 +129,11 @@ export async function requestPendingStarts(
   const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
   if (pending.length === 0) return withheld;
   const units = pending.map(({ unit }) => unit);
-  const upcomingUnits = isClusterLeftDown ? units : listed.map(({ unit }) => unit);
+
+  const canStartAlone = async (facts: UnitFacts, unit: string, alone: ReadonlySet<string>): Promise<boolean> => {
+    const upcoming = [...units.slice(units.indexOf(unit) + 1), ...(await findUnitsOfLaterRounds(starts, ports))];
+    return areRequirementsMet(facts, { pending: units, upcoming, alone }, systemd);
+  };
 
   const requestOne = async (entry: ParkedUnit, readStops: StopReader): Promise<unknown> => {
     const { unit, role } = entry;
@@ -139,8 +142,7 @@ export async function requestPendingStarts(
     if (leftOut.includes(facts.id)) return undefined;
     const { stopped, pulling, unstopped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);
-    const upcoming = { units: upcomingUnits, alone: pulling };
-    if (pulling.has(unit) && !(await areRequirementsMet(facts, upcoming, systemd))) return undefined;
+    if (pulling.has(unit) && !(await canStartAlone(facts, unit, pulling))) return undefined;
 
     // If the unit still refuses requests, it can start only as a dependency, and so with all that it pulls in.
     const pullsAllIn = facts.refuseManualStart && isAfterServices;
@@ -162,6 +164,15 @@ export async function requestPendingStarts(
   };
   await requestLikeBoot(units, request, ports, signal);
   return withheld;
+}
+
+/** Returns the listed units that are not due yet, and that muster is still going to request. */
+async function findUnitsOfLaterRounds(starts: PendingStarts, ports: ListPorts): Promise<string[]> {
+  if (starts.isClusterLeftDown) return [];
+  const hasHadTurn = ({ unit, role }: ParkedUnit): boolean =>
+    role === 'own' ? starts.isAfterServices === true : starts.due.some(entry => entry.unit === unit);
+  const later = starts.listed.filter(entry => !hasHadTurn(entry));
+  return (await findUnitsNeedingStart(later, ports)).map(({ unit }) => unit);
 }
 
 /** A unit that has failed again and again would be refused for its start limit. */

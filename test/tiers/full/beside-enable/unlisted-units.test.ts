@@ -11,7 +11,7 @@ import {
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
-import { isIn } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { isIn, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const yearly = '[Timer]\nOnActiveSec=1y\nAccuracySec=100ms\n[Install]\nWantedBy=timers.target\n';
 const timerFires = `mkdir /run/systemd/system/job.timer.d
@@ -96,14 +96,17 @@ const boundRequirement: Life = {
   ],
 };
 
+/** systemctl masks no unit whose file is in /etc. */
+const maskSidecar = 'ln -sf /dev/null /etc/systemd/system/sidecar.service; systemctl daemon-reload';
+
 function laterRequirement(title: string, earlier: string, services: string): Life {
   return {
     ...onDummies,
-    title: `${title} requires a later one, which wants a stopped one`,
+    title: `${title} requires a later one, and both want a stopped one`,
     config: `${defaultConfig}  spool: { path: /srv }\nbootWait: 3s\nservices: [${services}]\n`,
     site: {
       'agent.service': oneshot({ unit: ['After=pacemaker.service'] }),
-      'app.service': oneshot({ unit: [`After=${earlier}`, 'Requires=sidecar.service'] }),
+      'app.service': oneshot({ unit: [`After=${earlier}`, 'Requires=sidecar.service', 'Wants=statd.service'] }),
       'sidecar.service': oneshot({ unit: ['After=app.service', 'Wants=statd.service'] }),
     },
     files: unitFiles({ 'statd.service': oneshot({ install: '' }) }),
@@ -113,6 +116,12 @@ function laterRequirement(title: string, earlier: string, services: string): Lif
         steps: [...stopStatd, sanReturns],
         wanted: 'up',
         checks: [startInOrder('app', 'sidecar'), hasState('statd.service', 'inactive')],
+      },
+      {
+        title: 'both stay down if the later one is masked',
+        steps: [...stopStatd, withMuster(maskSidecar), withEnable('stop', 'sidecar'), sanReturns],
+        wanted: 'up',
+        checks: [neverStarts('app.service')],
       },
     ],
   };
