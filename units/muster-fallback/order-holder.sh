@@ -3,12 +3,14 @@
 # Each unit gets a transaction of its own. If the first unit pulls in the third, that one would not wait for the second.
 # It could also have finished before its own request, and run twice.
 
-# Sets `units_to_hold` to all that the requests would start, and `pulled_in_by_others` to a part of those.
+# Sets `pulled_in_by_others` to the inactive units that these pull in, and `units_to_hold` to all that the requests would start.
 # What a daemon pulls in waits for muster-unpark.service, as src/start/gate/parking/order-drop-ins.ts explains.
 find_units_to_hold() { # UNITS
+  other_units=$(without "$daemons" "$1")
+  dependencies=$(units_in "$other_units" Wants,Requires,BindsTo | grep -vxE "$own_units")
+  pulled_in_by_others=$(those_not_active "$(without "$daemons" "$dependencies")")
   # systemd cannot delay a device, and warns of such an order.
-  units_to_hold=$(without '' "$(requested_with "$(without "$daemons" "$1")" | tr ' ' '\n' | grep -v '\.device$')")
-  pulled_in_by_others=$(only "$(units_in "$units_to_hold" Wants,Requires,BindsTo)" "$units_to_hold")
+  units_to_hold=$(without '' "$other_units $(requested_with "$pulled_in_by_others" | tr ' ' '\n' | grep -v '\.device$')")
 }
 
 while_jobs_are_held() { # COMMAND...
