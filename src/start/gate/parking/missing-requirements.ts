@@ -13,8 +13,8 @@ interface OtherStarts {
 }
 
 /**
- * A missing unit counts as met if it is bound to the `root`, because it cannot start any sooner. So does an upcoming
- * unit behind Requires=, unless the `root` is ordered after it.
+ * A requirement that is down counts as met if it is bound to the `root`, because it cannot start any sooner. So does one
+ * that Requires= names and that gets its request later, unless the `root` is ordered after it.
  */
 export async function areRequirementsMet(root: UnitFacts, others: OtherStarts, systemd: Systemd): Promise<boolean> {
   const bound = root.boundBy.filter(unit => others.pending.includes(unit));
