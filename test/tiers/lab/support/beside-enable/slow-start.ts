@@ -1,4 +1,5 @@
 /** Keeps a unit in its ExecStartPre= for one start. */
+import { manualInstallPaths } from '../../../../../src/commands/install/layout.ts';
 import { withMuster } from './life.ts';
 import { unitFiles } from './unit-texts.ts';
 import { until } from './waiting-unit-steps.ts';
@@ -12,8 +13,6 @@ export function slowStartOf(unit: string, command = 'exec sleep 1000'): Record<s
   return unitFiles({ [`${unit}.service.d/slow.conf`]: dropIn });
 }
 
-const fallbackScript = '/etc/systemd/muster-fallback';
-
 /** While this file exists, the next run of muster.service does not begin. */
 export const pauseMark = '/run/pause';
 export const pausedMuster = {
@@ -21,6 +20,6 @@ export const pausedMuster = {
 };
 /** The fallback would step in after a pause of 15 s, and the commands of a test may take longer on a busy machine. */
 export const allowLongPause = withMuster(
-  `sed -i 's/^unable_limit=15$/unable_limit=100/' ${fallbackScript}; grep -qx unable_limit=100 ${fallbackScript}`,
+  `sed -i 's/^unable_limit=15$/unable_limit=100/' ${manualInstallPaths.fallback}; grep -qx unable_limit=100 ${manualInstallPaths.fallback}`,
 );
 export const untilMusterPauses = until('[ "$(systemctl show -P SubState muster)" = start-pre ]');
