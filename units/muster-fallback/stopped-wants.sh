@@ -22,6 +22,7 @@ requested_with() { # UNITS
 }
 
 may_daemon_lack() { # UNIT
+  [ -z "$(those_dropped_wants "$1")" ] || return 0
   find_last_start "$(time_of_request)" || return 1
   if has_started_rival "$1"; then return 0; fi
   [ -n "$(with_stopped_marker "$1")" ] || return 1

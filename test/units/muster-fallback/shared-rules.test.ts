@@ -19,7 +19,7 @@ import type { Machine } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
 import { daemonLines, list, parkedNode, sysinitId } from './support/scenes.ts';
 
-const [app, db, disk] = ['my\\x2dapp.service', 'db.service', 'srv.mount'];
+const [app, db, disk, rival] = ['my\\x2dapp.service', 'db.service', 'srv.mount', 'rival.service'];
 const up: Facts = { activeState: 'active', activeEnterAt: 1 };
 const wanted: Facts = { wantedBy: ['multi-user.target'] };
 const job: Facts = { job: { id: 20, type: 'start' } };
@@ -51,6 +51,7 @@ const usual: Units = {
   ...Object.fromEntries([app, db, disk].map(unit => [stopMarkerName(unit), up])),
   [db]: {},
   [disk]: {},
+  [rival]: {},
 };
 
 type Outcome = 'starts' | 'starts alone' | 'stays down';
@@ -86,6 +87,19 @@ const parked: readonly Case[] = [
   ['conflicts with a running unit', 'stays down', { conflicts: [db] }, { [db]: up }],
   ['conflicts with an inactive unit', 'starts', { conflicts: [db] }],
   ['requires a unit that a running one conflicts with', 'stays down', needsDb, { [disk]: { ...up, conflicts: [db] } }],
+];
+
+const besideParkedRival: readonly Case[] = [
+  ['wants a unit that the rival conflicts with', 'starts alone', { wants: [db] }, { [rival]: { conflicts: [db] } }],
+  [
+    'wants a unit that requires such a unit',
+    'starts alone',
+    { wants: [db] },
+    { [db]: { requires: [disk] }, [rival]: { conflicts: [disk] } },
+  ],
+  ['wants a unit that conflicts with the rival', 'starts alone', { wants: [db] }, { [db]: { conflicts: [rival] } }],
+  ['requires a unit that the rival conflicts with', 'starts', needsDb, { [rival]: { conflicts: [db] } }],
+  ['wants a unit without a conflict', 'starts', { wants: [db] }],
 ];
 
 const queued: readonly Case[] = [
@@ -255,10 +269,11 @@ interface Listing {
   readonly words: string;
   readonly areDaemonsQueued?: boolean;
   readonly isBeingParked?: boolean;
+  readonly otherLines?: readonly string[];
 }
 
-function nodeWith({ words, areDaemonsQueued, isBeingParked }: Listing): Machine {
-  const node = parkedNode(`${app} ${words}`);
+function nodeWith({ words, areDaemonsQueued, isBeingParked, otherLines = [] }: Listing): Machine {
+  const node = parkedNode(...otherLines, `${app} ${words}`);
   if (areDaemonsQueued) list(node, [...daemonLines.map(line => `${line} queued`), `${app} ${words}`]);
   node.write(`/run/muster/watched.${sysinitId}`, `${app}\n${db}\n${disk}\n`);
   if (isBeingParked) node.write(`/run/muster/parking.${sysinitId}`, `${app}\n`);
@@ -278,8 +293,8 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
   let outcome: Outcome = 'stays down';
   const systemd = {
     ...systemdOf(units),
-    start() {
-      outcome = 'starts';
+    start(unit: string) {
+      if (unit === app) outcome = 'starts';
       return { job: { id: 1 } };
     },
     startAlone: () => (outcome = 'starts alone'),
@@ -297,6 +312,12 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
 
 describe.each([
   { kind: 'a parked unit', words: 'follows enabled watched', cases: parked },
+  {
+    kind: 'a unit beside a parked rival',
+    words: 'follows',
+    cases: besideParkedRival,
+    otherLines: [`${rival} follows`],
+  },
   { kind: 'a unit with a job of the boot', words: 'follows enabled watched queued', cases: queued },
   { kind: 'a unit of an interrupted parking', words: 'needs watched', cases: halfParked, isBeingParked: true },
   { kind: 'a bound unit', words: 'needs', cases: bound, areDaemonsQueued: true },

@@ -1,4 +1,5 @@
 /** A request for a service of muster.yaml would overrule a stop of that service, or of a unit that it pulls in. */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { hasReturnedFromRescue } from '../../../system/systemd/earlier-boots.ts';
 import { hasQueuedStartJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
@@ -9,6 +10,7 @@ import { hasUnitFailed } from '../parking/unit-results.ts';
 import { listRequirementsStartedWith } from './service-conflicts.ts';
 import { getServiceId, listDispensableServices, readUnitIdsOfFile } from '../unit-ids.ts';
 import { findUnitsOfOwnStart, listConflictingUnits } from './conflicting-unit.ts';
+import { findDroppedWants } from './dropped-wants.ts';
 import { findLastStartOfMuster, wasStartedByHand } from './last-start.ts';
 import {
   findUnitsWithStoppedMarker,
@@ -158,6 +160,7 @@ export async function findStopsAmong(
   const marked = await findUnitsWithStoppedMarker(stoppable, systemd);
   const stops: Stop[] = [];
   const unstopped: string[] = [];
+  const otherDown: UnitFacts[] = [];
   for (const name of stoppable) {
     const facts = await systemd.unit(name);
     // systemd itself stops such a unit if it starts before the unit that needs it has a job.
@@ -166,8 +169,12 @@ export async function findStopsAmong(
     const conflicting = await findStartedConflictingUnit(facts, records.lastStartAt, context);
     if (conflicting !== undefined) stops.push({ unit: name, conflicting });
     else if (marked.includes(name) && (await isStoppedByRequest(facts, records, context))) stops.push({ unit: name });
+    else otherDown.push(facts);
   }
-  return { stops, unstopped };
+  // A service of the file may want a unit that runs only until the daemons start.
+  const rivals = (await readParkedUnits(context.ports)).filter(({ unit }) => !clusterDaemonUnits.includes(unit));
+  const dropped = await findDroppedWants(otherDown, rivals, systemd);
+  return { stops: [...stops, ...dropped.map(unit => ({ unit }))], unstopped };
 }
 
 async function findEffectsOfStops(

@@ -24,6 +24,7 @@ import {
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
 import { isIndispensable, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
 import { sameStopWindowMs } from './dead-requirement.ts';
+import { findDroppedWants } from './dropped-wants.ts';
 import {
   findUnitsWithStoppedMarker,
   findUpstreamStopMarkers,
@@ -118,7 +119,7 @@ function listIndispensableUnits(listed: readonly ParkedUnit[]): string[] {
   return listed.filter(isIndispensable).map(({ unit }) => unit);
 }
 
-/** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
+/** Returns the watched units that are down after a stop, or whose start would displace a unit that conflicts with them. */
 async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
   const { systemd } = ports;
   const own = listIndispensableUnits(listed);
@@ -133,7 +134,8 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const stopped = await omitPartsStoppedWithCluster(await findUnitsWithStoppedMarker(down, systemd), listed, ports);
   const ownServices = own.filter(unit => !clusterDaemonUnits.includes(unit));
   const stoppedOwn = (await findUnitsLostUnderCluster(ownServices, systemd)).filter(mayHaveBeenStopped);
-  return [...stopped, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
+  const dropped = await findDroppedWants(facts, listed, systemd);
+  return [...stopped, ...dropped, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
 }
 
 /** muster starts the stop marker of a waiting unit again after a stop of the cluster, but not that of a dependency. */

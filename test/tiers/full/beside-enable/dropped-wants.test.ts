@@ -1,0 +1,89 @@
+/** systemd drops a wanted unit from the boot if another unit conflicts with it. A late request must not bring it back. */
+import { neverStarts, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { breakMuster, repairMuster } from '../../lab/support/beside-enable/fault-steps.ts';
+import {
+  boot,
+  bootAndPark,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  type Event,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { afterCluster, startWithoutMuster, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+type Starter = Pick<Event, 'title' | 'steps' | 'fallsBack'>;
+
+const byMuster: Starter = { title: 'muster', steps: [sanReturns] };
+const byFallback: Starter = { title: 'the fallback', steps: [breakMuster], fallsBack: true };
+const byHand: Starter = { title: 'a person', steps: ['systemctl start pacemaker'] };
+const withoutRun: Starter = { title: 'a person after the run', steps: startWithoutMuster };
+
+function leavesItOut({ title, steps, ...rest }: Starter): Event {
+  return {
+    ...rest,
+    title: `${title} leaves it out`,
+    steps: [repairMuster, ...bootAndPark, ...steps],
+    wanted: 'up',
+    checks: [startInOrder('app', 'postfix'), neverStarts('sendmail.service')],
+  };
+}
+
+const wantedByUnit: Life = {
+  ...onDummies,
+  title: 'a dropped unit that a waiting unit wants',
+  config: parksSoon,
+  site: {
+    'app.service': afterCluster('Wants=sendmail.service'),
+    'postfix.service': afterCluster('After=app.service', 'Conflicts=sendmail.service'),
+  },
+  files: unitFiles({ 'sendmail.service': oneshot({ install: '' }) }),
+  events: [byMuster, byHand, withoutRun, byFallback].map(leavesItOut),
+};
+
+const wantedByService: Life = {
+  ...wantedByUnit,
+  title: 'a dropped unit that a service wants',
+  config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
+  files: unitFiles({ 'sendmail.service': oneshot({ unit: ['After=pacemaker.service'], install: '' }) }),
+  events: [byMuster, byHand, byFallback].map(leavesItOut),
+};
+
+/** A person's start of pacemaker starts the wanted unit, as on any node. */
+const wantedByDaemon: Life = {
+  ...wantedByUnit,
+  title: 'a dropped unit that pacemaker wants',
+  site: {
+    ...wantedByUnit.site,
+    'app.service': afterCluster(),
+    'sendmail.service': oneshot({ install: 'WantedBy=pacemaker.service' }),
+  },
+  files: {},
+  events: [byMuster, byFallback].map(leavesItOut),
+};
+
+const setVersion = (version: number): string =>
+  `sed -i 's/version: .*/version: ${version}/' /etc/corosync/corosync.conf`;
+
+const rivalOfDaemon: Life = {
+  ...onDummies,
+  title: 'a dropped unit that pacemaker conflicts with',
+  site: { 'app.service': afterCluster('Wants=standalone.service') },
+  files: unitFiles({
+    'standalone.service': oneshot({ install: '' }),
+    'pacemaker.service.d/conflict.conf': '[Unit]\nConflicts=standalone.service\n',
+  }),
+  events: [
+    {
+      title: 'an early start leaves it out',
+      steps: [setVersion(9), boot, waitFor('app.service'), setVersion(2), withEnable('start', 'pacemaker')],
+      wanted: 'up',
+      checks: [neverStarts('standalone.service')],
+    },
+  ],
+};
+
+compareBesideEnable([wantedByUnit, wantedByService, wantedByDaemon, rivalOfDaemon]);
