@@ -46,15 +46,17 @@ end_requests() {
 
 request_one_by_one() { # UNITS
   all_requested=$1 refused=0
+  left_to_run=$(without "$1" "$(units_left_to_run)")
   # shellcheck disable=SC2086
   set -- $1
   for next_unit; do
     shift
     # The holder cannot delay a start that has begun before it, and it may be missing.
-    [ -z "$(those_finished_oneshots "$next_unit")" ] || continue
+    read_facts "$(show_each "$fact_names" "$next_unit")"
+    if [ "$active_state" = activating ] || is_finished_oneshot; then continue; fi
     job_mode=fail
     if has_word "$alone" "$next_unit"; then
-      job_mode=$(has_requirements "$next_unit" "$all_requested" "$*" && echo ignore-requirements)
+      job_mode=$(has_requirements "$next_unit" "$all_requested" "$* $left_to_run" && echo ignore-requirements)
     fi
     if ! may_request; then
       keep_rest_parked
@@ -63,6 +65,12 @@ request_one_by_one() { # UNITS
     [ -z "$job_mode" ] || request_start "$job_mode" "$next_unit" || refused=1
   done
   return "$refused"
+}
+
+# A run requests its services and the late units in their turn.
+units_left_to_run() {
+  is_run_in_progress && later_lines=$(grep -sE ' (own|late)( |$)' "$parked") || return 0
+  find_pending_starts "$later_lines"
 }
 
 may_request() {
@@ -127,12 +135,11 @@ send_start() { # JOB_MODE UNITS
 # src/start/gate/parking/missing-requirements.ts has the same rule, and explains it.
 has_requirements() { # UNIT ALL_THAT_GET_A_REQUEST THOSE_AFTER_THE_UNIT
   bound_to_unit=$(only "$2" "$(units_in "$1" BoundBy)")
-  upcoming=$(without "$(units_in "$1" After)" "$3")
+  upcoming=$(without "$(units_in "$1" After,BindsTo,Requisite)" "$3")
   passable=$(only "$alone" "$upcoming")
-  starting_alone=$(reach "$1" Requires those_passable)
-  needed_first=$(without "$upcoming" "$(units_in "$starting_alone" Requires | grep -v '\.slice$')")
-  needed_first="$needed_first $(units_in "$starting_alone" BindsTo,Requisite)"
-  for required in $(those_down "$(without "$starting_alone $bound_to_unit" "$needed_first")"); do
+  starting_alone=$(reach "$1" Requires,BindsTo,Requisite those_passable)
+  requirements=$(units_in "$starting_alone" Requires,BindsTo,Requisite | grep -v '\.slice$')
+  for required in $(those_down "$(without "$1 $upcoming $bound_to_unit" "$requirements")"); do
     read_facts "$(show_each "$fact_names" "$required")"
     is_finished_oneshot || return 1
   done

@@ -1,9 +1,12 @@
 /** app.service would pull in a stopped unit, so it can only start alone. Each case runs on muster and on its fallback. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { areRequirementsMet } from '../../../src/start/gate/parking/missing-requirements.ts';
+import { requestPendingStarts } from '../../../src/start/gate/parking/pending-starts.ts';
+import type { Ports } from '../../../src/system/ports.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
 import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
+import { filesOf } from './support/muster-side.ts';
 import { parkedNode, sysinitId } from './support/scenes.ts';
 
 const [app, sidecar, helper] = ['app.service', 'sidecar.service', 'helper.service'];
@@ -52,11 +55,17 @@ test.for<Case>([
     starts: false,
   },
   {
-    requirement: 'is bound to a still later unit',
+    requirement: 'is bound to a unit between them',
     units: { [app]: requiresSidecar, [sidecar]: { bindsTo: [helper] } },
-    pending: [app, sidecar, helper],
+    pending: [app, helper, sidecar],
+    starts: true,
+  },
+  {
+    requirement: 'is bound to a unit without a request',
+    units: { [app]: requiresSidecar, [sidecar]: { bindsTo: [helper] } },
     starts: false,
   },
+  { requirement: 'is its slice', units: { [app]: { bindsTo: ['app.slice'] }, 'app.slice': {} }, starts: true },
 ])('if its requirement $requirement, the unit starts: $starts', async row => {
   const { units, alone = [app, sidecar], pending = [app, sidecar], starts } = row;
   const all: Units = { [pacemaker]: { activeState: 'active' }, [sidecar]: {}, [helper]: {}, ...units };
@@ -69,4 +78,19 @@ test.for<Case>([
   node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
   node.set('stopped.service', { WantedBy: alone.join(' ') });
   expect(node.run('unpark').started.includes(app)).toBe(starts);
+});
+
+test.for([
+  { role: 'follows', starts: false },
+  { role: 'beyond', starts: true },
+] as const)('after the services, a requirement with the role $role lets muster start the unit: $starts', async row => {
+  const node = parkedNode();
+  node.write(`/run/muster/watched.${sysinitId}`, 'stopped.service\n');
+  const startAlone = vi.fn<Systemd['startAlone']>();
+  const units: Units = { [app]: { ...requiresSidecar, wants: ['stopped.service'] } };
+  const ports = { files: filesOf(node), systemd: { ...systemdOf(units), startAlone } } as unknown as Ports;
+  const due = [{ unit: app, role: 'follows', isLate: false }] as const;
+  const listed = [...due, { unit: sidecar, role: row.role, isLate: false }];
+  await requestPendingStarts({ due, listed, isAfterServices: true }, ports, new AbortController().signal);
+  expect(startAlone.mock.calls).toEqual(row.starts ? [[app]] : []);
 });

@@ -54,10 +54,13 @@ test('the holder also names a unit that is only pulled in, but no device', () =>
   expect(node.readWrittenSetting('Before')).toEqual([...units, 'db.service']);
 });
 
-test('a oneshot that has finished since the choice of the units gets no single request', () => {
+test.each([
+  { change: 'finished', facts: ended },
+  { change: 'begun', facts: { ActiveState: 'activating' } },
+])('a oneshot that has $change since the choice of the units gets no single request', ({ facts }) => {
   const node = nodeWithParkedUnits();
   wantStoppedUnit(node);
-  node.beforeCommand('start', () => node.set('worker.service', ended));
+  node.beforeCommand('start', () => node.set('worker.service', facts));
   expect(fallBack(node).started).toEqual([corosync, pacemaker, 'app.service', 'queue.service']);
 });
 

@@ -1,25 +1,17 @@
 /** muster and its fallback both decide which waiting units start with the cluster. Each case here runs on both. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { mergeParkedLists, readParkedUnits } from '../../../src/start/gate/parking/parked-list.ts';
-import { requestPendingStarts } from '../../../src/start/gate/parking/pending-starts.ts';
-import { parkStoppedBoundUnits } from '../../../src/start/gate/stops/bound-units.ts';
 import {
   bindsToMarkerName,
   firstClusterStopMarker,
   secondStopMarkerName,
   stopMarkerName,
 } from '../../../src/start/gate/stops/stop-markers.ts';
-import { parkUnitsThatLostTheirJob } from '../../../src/start/gate/stops/stopped-units.ts';
-import { readUnitsBeingParked, settleStopsDuringParking } from '../../../src/start/gate/stops/stops-during-parking.ts';
 import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../../src/system/muster-units.ts';
-import type { Ports } from '../../../src/system/ports.ts';
-import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
-import type { Machine } from './support/machine.ts';
-import { filesOf } from './support/muster-side.ts';
-import { daemonLines, list, parkedNode, sysinitId } from './support/scenes.ts';
+import type { Facts, Units } from './support/both-sides.ts';
+import { app, db, decideInMuster, decideInShell, disk, nodeWith, type Outcome } from './support/start-decision.ts';
 
-const [app, db, disk, rival] = ['my\\x2dapp.service', 'db.service', 'srv.mount', 'rival.service'];
+const rival = 'rival.service';
 const up: Facts = { activeState: 'active', activeEnterAt: 1 };
 const wanted: Facts = { wantedBy: ['multi-user.target'] };
 const job: Facts = { job: { id: 20, type: 'start' } };
@@ -54,7 +46,6 @@ const usual: Units = {
   [rival]: {},
 };
 
-type Outcome = 'starts' | 'starts alone' | 'stays down';
 type Case = readonly [title: string, outcome: Outcome, app: Facts, others?: Units];
 
 const parked: readonly Case[] = [
@@ -264,51 +255,6 @@ const halfParked: readonly Case[] = [
   ['was stopped after the cluster', 'stays down', needsCluster, { ...clusterStop, ...secondStop }],
   ['was stopped with a unit that runs again', 'starts', needsDb, { ...dbRunsAgain, ...noSecondStop }],
 ];
-
-interface Listing {
-  readonly words: string;
-  readonly areDaemonsQueued?: boolean;
-  readonly isBeingParked?: boolean;
-  readonly otherLines?: readonly string[];
-}
-
-function nodeWith({ words, areDaemonsQueued, isBeingParked, otherLines = [] }: Listing): Machine {
-  const node = parkedNode(...otherLines, `${app} ${words}`);
-  if (areDaemonsQueued) list(node, [...daemonLines.map(line => `${line} queued`), `${app} ${words}`]);
-  node.write(`/run/muster/watched.${sysinitId}`, `${app}\n${db}\n${disk}\n`);
-  if (isBeingParked) node.write(`/run/muster/parking.${sysinitId}`, `${app}\n`);
-  // The script then requests the units even in the cases in which pacemaker has no job.
-  node.set('pacemaker_remote.service', { Job: '21' });
-  return node;
-}
-
-function decideInShell(node: Machine, units: Units): Outcome {
-  showUnits(node, units);
-  const order = node.run('unpark').orders.find(text => text.startsWith('start') && text.endsWith(` ${app}`));
-  if (order === undefined) return 'stays down';
-  return order.includes('ignore-requirements') ? 'starts alone' : 'starts';
-}
-
-async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
-  let outcome: Outcome = 'stays down';
-  const systemd = {
-    ...systemdOf(units),
-    start(unit: string) {
-      if (unit === app) outcome = 'starts';
-      return { job: { id: 1 } };
-    },
-    startAlone: () => (outcome = 'starts alone'),
-  };
-  const ports = { files: filesOf(node), systemd } as unknown as Ports;
-  const saved = await readParkedUnits(ports);
-  const listed = mergeParkedLists(
-    [...(await parkStoppedBoundUnits(saved, ports)), ...(await parkUnitsThatLostTheirJob(saved, ports))],
-    saved,
-  );
-  await settleStopsDuringParking(await readUnitsBeingParked(ports), ports);
-  await requestPendingStarts({ due: listed, listed }, ports, new AbortController().signal);
-  return outcome;
-}
 
 describe.each([
   { kind: 'a parked unit', words: 'follows enabled watched', cases: parked },

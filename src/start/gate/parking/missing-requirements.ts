@@ -14,18 +14,18 @@ interface OtherStarts {
 
 /**
  * A requirement that is down counts as met if it is bound to the `root`, because it cannot start any sooner. So does one
- * that Requires= names and that gets its request later, unless the `root` is ordered after it.
+ * that gets its request later, unless the `root` has After=, BindsTo= or Requisite= on it.
  */
 export async function areRequirementsMet(root: UnitFacts, others: OtherStarts, systemd: Systemd): Promise<boolean> {
   const bound = root.boundBy.filter(unit => others.pending.includes(unit));
-  const upcoming = others.upcoming.filter(unit => !root.after.includes(unit));
+  const neededFirst = [...root.after, ...root.bindsTo, ...root.requisite];
+  const upcoming = others.upcoming.filter(unit => !neededFirst.includes(unit));
   const startingAlone = new Map([[root.name, root]]);
   for (const { requires, bindsTo, requisite } of startingAlone.values()) {
-    const neededFirst = [...bindsTo, ...requisite];
-    for (const requirement of await findMissing([...requires, ...neededFirst], systemd)) {
+    for (const requirement of await findMissing([...requires, ...bindsTo, ...requisite], systemd)) {
       const { name } = requirement;
       if (startingAlone.has(name) || bound.includes(name)) continue;
-      if (!upcoming.includes(name) || neededFirst.includes(name)) return false;
+      if (!upcoming.includes(name)) return false;
       if (others.alone.has(name)) startingAlone.set(name, requirement);
     }
   }

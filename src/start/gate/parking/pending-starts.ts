@@ -169,8 +169,10 @@ export async function requestPendingStarts(
 /** Returns the listed units that are not due yet, and that muster is still going to request. */
 async function findUnitsOfLaterRounds(starts: PendingStarts, ports: ListPorts): Promise<string[]> {
   if (starts.isClusterLeftDown) return [];
-  const hasHadTurn = ({ unit, role }: ParkedUnit): boolean =>
-    role === 'own' ? starts.isAfterServices === true : starts.due.some(entry => entry.unit === unit);
+  const hasHadTurn = ({ unit, role }: ParkedUnit): boolean => {
+    if (starts.isAfterServices && role !== 'beyond') return true;
+    return role !== 'own' && starts.due.some(entry => entry.unit === unit);
+  };
   const later = starts.listed.filter(entry => !hasHadTurn(entry));
   return (await findUnitsNeedingStart(later, ports)).map(({ unit }) => unit);
 }

@@ -127,8 +127,30 @@ function laterRequirement(title: string, earlier: string, services: string): Lif
   };
 }
 
+const lateRequirement: Life = {
+  ...onDummies,
+  title: 'a unit requires a late one, and wants a stopped one',
+  config: `${defaultConfig}  spool: { path: /srv }\nbootWait: 3s\nservices: [corosync, pacemaker, { unit: agent, requires: [spool] }]\n`,
+  site: {
+    'agent.service': oneshot({ unit: ['After=pacemaker.service'] }),
+    'app.service': oneshot({ unit: ['After=pacemaker.service', 'Requires=sidecar.service', 'Wants=statd.service'] }),
+    'sidecar.service': oneshot({ unit: ['After=agent.service'] }),
+    'web.service': oneshot({ unit: ['After=app.service'] }),
+  },
+  files: unitFiles({ 'statd.service': oneshot({ install: '' }) }),
+  events: [
+    {
+      title: 'a start by hand keeps the order',
+      steps: [...stopStatd, 'systemctl start pacemaker', sanReturns],
+      wanted: 'up',
+      checks: [startInOrder('app', 'web'), hasState('statd.service', 'inactive')],
+    },
+  ],
+};
+
 compareBesideEnable([
   timers,
+  lateRequirement,
   throughCorosync,
   boundRequirement,
   laterRequirement('a unit', 'pacemaker.service', 'corosync, pacemaker'),
