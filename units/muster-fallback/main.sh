@@ -56,6 +56,7 @@ follows_start=
 . ./stops.sh
 . ./pending-starts.sh
 . ./start-units.sh
+. ./missing-requirements.sh
 . ./order-holder.sh
 . ./crossed-stops.sh
 . ./once.sh

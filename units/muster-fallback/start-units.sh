@@ -16,6 +16,7 @@ start_units() { # UNITS
   [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
   stop_units_overruled_by_services "$(without "$daemons" "$(only "$indispensable" "$1")")"
   find_stopped_wants "$(only "$1" "$daemons")"
+  omitted=$(without '' "$omitted $(dropped_wants)")
   alone=$(only "$pulling $wanting_cluster" "$1")
   if [ -n "$pulled_in_by_others$alone" ]; then while_jobs_are_held send_requests "$1"; else send_requests "$1"; fi
 }
@@ -65,12 +66,6 @@ request_one_by_one() { # UNITS
     [ -z "$job_mode" ] || request_start "$job_mode" "$next_unit" || refused=1
   done
   return "$refused"
-}
-
-# A run requests its services and the late units in their turn.
-units_left_to_run() {
-  is_run_in_progress && later_lines=$(grep -sE ' (own|late)( |$)' "$parked") || return 0
-  find_pending_starts "$later_lines"
 }
 
 may_request() {
@@ -130,17 +125,4 @@ send_start() { # JOB_MODE UNITS
   done
   printf '%s\n' "$start_reply"
   return "$start_status"
-}
-
-# src/start/gate/parking/missing-requirements.ts has the same rule, and explains it.
-has_requirements() { # UNIT ALL_THAT_GET_A_REQUEST THOSE_AFTER_THE_UNIT
-  bound_to_unit=$(only "$2" "$(units_in "$1" BoundBy)")
-  upcoming=$(without "$(units_in "$1" After,BindsTo,Requisite)" "$3")
-  passable=$(only "$alone" "$upcoming")
-  starting_alone=$(reach "$1" Requires,BindsTo,Requisite those_passable)
-  requirements=$(units_in "$starting_alone" Requires,BindsTo,Requisite | grep -v '\.slice$')
-  for required in $(those_down "$(without "$1 $upcoming $bound_to_unit" "$requirements")"); do
-    read_facts "$(show_each "$fact_names" "$required")"
-    is_finished_oneshot || return 1
-  done
 }

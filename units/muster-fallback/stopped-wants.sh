@@ -17,12 +17,21 @@ find_stopped_wants() { # DAEMONS
   done
 }
 
+# src/start/gate/stops/dropped-wants.ts explains why a late request leaves these units out.
+dropped_wants() {
+  all_listed=$(listed_with '.*')
+  unlisted=$(without "$all_listed" "$(watched_units)")
+  listed_rivals=$(only "$all_listed" "$(conflicting_units "$unlisted")")
+  [ -n "$listed_rivals" ] || return 0
+  in_conflict=$(those_down "$(only "$(conflicting_units "$listed_rivals")" "$unlisted")")
+  without "$(reach "$all_listed" "$gets_stop_from")" "$in_conflict"
+}
+
 requested_with() { # UNITS
   reach "$1" Wants,Requires,BindsTo those_not_active
 }
 
 may_daemon_lack() { # UNIT
-  [ -z "$(those_dropped_wants "$1")" ] || return 0
   find_last_start "$(time_of_request)" || return 1
   if has_started_rival "$1"; then return 0; fi
   [ -n "$(with_stopped_marker "$1")" ] || return 1
@@ -76,7 +85,7 @@ request_target_name() { # UNIT
 
 request_target_text() { # UNIT
   printf '%s\n' '[Unit]' "Description=Request for $1 (muster)" DefaultDependencies=no StopWhenUnneeded=yes
-  printf '%s\n' "Requires=$1" "Conflicts=${omitted# }"
+  printf '%s\n' "Requires=$1" "Conflicts=$omitted"
   has_word "$daemons" "$1" || return 0
   # The daemon may pull in a waiting unit only through a stopped one.
   printf 'Wants=%s\n' "$(without "$daemons $stopped" "$(only "$(requested_with "$1")" "$(units_that_waited)")")"

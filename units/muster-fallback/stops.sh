@@ -49,7 +49,7 @@ find_stops() {
   down=$(those_down "$(without "$indispensable" "$(watched_units)")")
   origins=$(with_stopped_marker "$down")
   origins=$(without "$(parts_stopped_with_cluster "$origins")" "$origins")
-  origins="$origins $displaced $(with_running_conflict "$down") $(those_dropped_wants "$down")"
+  origins="$origins $displaced $(with_running_conflict "$down")"
   stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down)")
   pulling=$(reach "$stopped" "$pulled_in_by" those_not_active)
   pulling="$pulling $(reach "$(queued_daemons_wanting "$pulling")" "$pulled_in_by" those_not_active)"
@@ -59,15 +59,6 @@ find_stops() {
 with_running_conflict() { # UNITS
   conflicting=$(units_in "$1" Conflicts,ConflictedBy)
   only "$(units_in "$(without "$(those_down "$conflicting")" "$conflicting")" Conflicts,ConflictedBy)" "$1"
-}
-
-# src/start/gate/stops/dropped-wants.ts explains why a late request leaves these units out.
-those_dropped_wants() { # UNITS_THAT_ARE_DOWN
-  all_listed=$(listed_with '.*')
-  unlisted=$(without "$all_listed" "$1")
-  listed_rivals=$(only "$all_listed" "$(conflicting_units "$unlisted")")
-  [ -n "$listed_rivals" ] || return 0
-  without "$(reach "$all_listed" "$gets_stop_from")" "$(only "$(conflicting_units "$listed_rivals")" "$unlisted")"
 }
 
 # Prints those of the units that have not waited themselves, and that have stopped with the cluster.

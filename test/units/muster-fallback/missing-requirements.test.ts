@@ -11,6 +11,7 @@ import { parkedNode, sysinitId } from './support/scenes.ts';
 
 const [app, sidecar, helper] = ['app.service', 'sidecar.service', 'helper.service'];
 const requiresSidecar = { requires: [sidecar] };
+const skipped = { conditionAt: 5, conditionResult: false };
 
 interface Case {
   readonly requirement: string;
@@ -59,6 +60,18 @@ test.for<Case>([
     units: { [app]: requiresSidecar, [sidecar]: { bindsTo: [helper] } },
     pending: [app, helper, sidecar],
     starts: true,
+  },
+  {
+    requirement: 'is bound to a still later unit',
+    units: { [app]: requiresSidecar, [sidecar]: { bindsTo: [helper] } },
+    pending: [app, sidecar, helper],
+    starts: false,
+  },
+  { requirement: 'was skipped', units: { [app]: { requires: [helper] }, [helper]: skipped }, starts: true },
+  {
+    requirement: 'was skipped, but must run',
+    units: { [app]: { bindsTo: [helper] }, [helper]: skipped },
+    starts: false,
   },
   {
     requirement: 'is bound to a unit without a request',

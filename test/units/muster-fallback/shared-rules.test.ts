@@ -1,17 +1,25 @@
 /** muster and its fallback both decide which waiting units start with the cluster. Each case here runs on both. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { mergeParkedLists, readParkedUnits } from '../../../src/start/gate/parking/parked-list.ts';
+import { requestPendingStarts } from '../../../src/start/gate/parking/pending-starts.ts';
+import { parkStoppedBoundUnits } from '../../../src/start/gate/stops/bound-units.ts';
 import {
   bindsToMarkerName,
   firstClusterStopMarker,
   secondStopMarkerName,
   stopMarkerName,
 } from '../../../src/start/gate/stops/stop-markers.ts';
+import { parkUnitsThatLostTheirJob } from '../../../src/start/gate/stops/stopped-units.ts';
+import { readUnitsBeingParked, settleStopsDuringParking } from '../../../src/start/gate/stops/stops-during-parking.ts';
 import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../../src/system/muster-units.ts';
-import type { Facts, Units } from './support/both-sides.ts';
-import { app, db, decideInMuster, decideInShell, disk, nodeWith, type Outcome } from './support/start-decision.ts';
+import type { Ports } from '../../../src/system/ports.ts';
+import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
+import type { Machine } from './support/machine.ts';
+import { filesOf } from './support/muster-side.ts';
+import { daemonLines, list, parkedNode, sysinitId } from './support/scenes.ts';
 
-const rival = 'rival.service';
+const [app, db, disk] = ['my\\x2dapp.service', 'db.service', 'srv.mount'];
 const up: Facts = { activeState: 'active', activeEnterAt: 1 };
 const wanted: Facts = { wantedBy: ['multi-user.target'] };
 const job: Facts = { job: { id: 20, type: 'start' } };
@@ -43,9 +51,9 @@ const usual: Units = {
   ...Object.fromEntries([app, db, disk].map(unit => [stopMarkerName(unit), up])),
   [db]: {},
   [disk]: {},
-  [rival]: {},
 };
 
+type Outcome = 'starts' | 'starts alone' | 'stays down';
 type Case = readonly [title: string, outcome: Outcome, app: Facts, others?: Units];
 
 const parked: readonly Case[] = [
@@ -78,19 +86,6 @@ const parked: readonly Case[] = [
   ['conflicts with a running unit', 'stays down', { conflicts: [db] }, { [db]: up }],
   ['conflicts with an inactive unit', 'starts', { conflicts: [db] }],
   ['requires a unit that a running one conflicts with', 'stays down', needsDb, { [disk]: { ...up, conflicts: [db] } }],
-];
-
-const besideParkedRival: readonly Case[] = [
-  ['wants a unit that the rival conflicts with', 'starts alone', { wants: [db] }, { [rival]: { conflicts: [db] } }],
-  [
-    'wants a unit that requires such a unit',
-    'starts alone',
-    { wants: [db] },
-    { [db]: { requires: [disk] }, [rival]: { conflicts: [disk] } },
-  ],
-  ['wants a unit that conflicts with the rival', 'starts alone', { wants: [db] }, { [db]: { conflicts: [rival] } }],
-  ['requires a unit that the rival conflicts with', 'starts', needsDb, { [rival]: { conflicts: [db] } }],
-  ['wants a unit without a conflict', 'starts', { wants: [db] }],
 ];
 
 const queued: readonly Case[] = [
@@ -256,14 +251,52 @@ const halfParked: readonly Case[] = [
   ['was stopped with a unit that runs again', 'starts', needsDb, { ...dbRunsAgain, ...noSecondStop }],
 ];
 
+interface Listing {
+  readonly words: string;
+  readonly areDaemonsQueued?: boolean;
+  readonly isBeingParked?: boolean;
+}
+
+function nodeWith({ words, areDaemonsQueued, isBeingParked }: Listing): Machine {
+  const node = parkedNode(`${app} ${words}`);
+  if (areDaemonsQueued) list(node, [...daemonLines.map(line => `${line} queued`), `${app} ${words}`]);
+  node.write(`/run/muster/watched.${sysinitId}`, `${app}\n${db}\n${disk}\n`);
+  if (isBeingParked) node.write(`/run/muster/parking.${sysinitId}`, `${app}\n`);
+  // The script then requests the units even in the cases in which pacemaker has no job.
+  node.set('pacemaker_remote.service', { Job: '21' });
+  return node;
+}
+
+function decideInShell(node: Machine, units: Units): Outcome {
+  showUnits(node, units);
+  const order = node.run('unpark').orders.find(text => text.startsWith('start') && text.endsWith(` ${app}`));
+  if (order === undefined) return 'stays down';
+  return order.includes('ignore-requirements') ? 'starts alone' : 'starts';
+}
+
+async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
+  let outcome: Outcome = 'stays down';
+  const systemd = {
+    ...systemdOf(units),
+    start() {
+      outcome = 'starts';
+      return { job: { id: 1 } };
+    },
+    startAlone: () => (outcome = 'starts alone'),
+  };
+  const ports = { files: filesOf(node), systemd } as unknown as Ports;
+  const saved = await readParkedUnits(ports);
+  const listed = mergeParkedLists(
+    [...(await parkStoppedBoundUnits(saved, ports)), ...(await parkUnitsThatLostTheirJob(saved, ports))],
+    saved,
+  );
+  await settleStopsDuringParking(await readUnitsBeingParked(ports), ports);
+  await requestPendingStarts({ due: listed, listed }, ports, new AbortController().signal);
+  return outcome;
+}
+
 describe.each([
   { kind: 'a parked unit', words: 'follows enabled watched', cases: parked },
-  {
-    kind: 'a unit beside a parked rival',
-    words: 'follows',
-    cases: besideParkedRival,
-    otherLines: [`${rival} follows`],
-  },
   { kind: 'a unit with a job of the boot', words: 'follows enabled watched queued', cases: queued },
   { kind: 'a unit of an interrupted parking', words: 'needs watched', cases: halfParked, isBeingParked: true },
   { kind: 'a bound unit', words: 'needs', cases: bound, areDaemonsQueued: true },

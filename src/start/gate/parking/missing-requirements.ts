@@ -14,22 +14,30 @@ interface OtherStarts {
 
 /**
  * A requirement that is down counts as met if it is bound to the `root`, because it cannot start any sooner. So does one
- * that gets its request later, unless the `root` has After=, BindsTo= or Requisite= on it.
+ * that gets its request later, unless the `root` is ordered after it. With BindsTo= or Requisite=, that request must
+ * come before the request of the unit that names it.
  */
 export async function areRequirementsMet(root: UnitFacts, others: OtherStarts, systemd: Systemd): Promise<boolean> {
   const bound = root.boundBy.filter(unit => others.pending.includes(unit));
-  const neededFirst = [...root.after, ...root.bindsTo, ...root.requisite];
-  const upcoming = others.upcoming.filter(unit => !neededFirst.includes(unit));
+  const requests = [root.name, ...others.upcoming.filter(unit => !root.after.includes(unit))];
   const startingAlone = new Map([[root.name, root]]);
-  for (const { requires, bindsTo, requisite } of startingAlone.values()) {
-    for (const requirement of await findMissing([...requires, ...bindsTo, ...requisite], systemd)) {
+  for (const { name: dependent, requires, bindsTo, requisite } of startingAlone.values()) {
+    const neededFirst = [...bindsTo, ...requisite];
+    const earlierRequests = requests.slice(0, requests.indexOf(dependent));
+    for (const requirement of await findMissing([...requires, ...neededFirst], systemd)) {
       const { name } = requirement;
-      if (startingAlone.has(name) || bound.includes(name)) continue;
-      if (!upcoming.includes(name)) return false;
-      if (others.alone.has(name)) startingAlone.set(name, requirement);
+      const isNeededFirst = neededFirst.includes(name);
+      if (bound.includes(name) || (wasSkipped(requirement) && !isNeededFirst)) continue;
+      if (!(isNeededFirst ? earlierRequests : requests).includes(name)) return false;
+      if (others.alone.has(name) && !startingAlone.has(name)) startingAlone.set(name, requirement);
     }
   }
   return true;
+}
+
+/** Requires= is met by a start that a condition has skipped. */
+function wasSkipped({ conditionAt, conditionResult }: UnitFacts): boolean {
+  return conditionAt > 0 && !conditionResult;
 }
 
 /**

@@ -103,8 +103,8 @@ export interface PendingStarts {
   readonly isClusterLeftDown?: boolean;
   /** Returns the units that must not start with a unit. That may be the unit itself. */
   readonly findLeftOut?: (unit: UnitFacts) => Promise<string[]>;
-  /** Replaces the plain request for a unit. */
-  readonly startUnit?: (unit: string) => Promise<unknown>;
+  /** Replaces the plain request for a unit. The `omitted` units must not start with it. */
+  readonly startUnit?: (unit: string, omitted: readonly string[]) => Promise<unknown>;
 }
 
 const leaveNothingOut = (): Promise<string[]> => Promise.resolve([]);
@@ -123,7 +123,7 @@ export async function requestPendingStarts(
 ): Promise<WithheldStarts> {
   const { due, listed, daemons = [], isAfterServices = false, startUnit, findLeftOut = leaveNothingOut } = starts;
   const { systemd } = ports;
-  const startPlainly = startUnit ?? (async unit => retryAsDependency(unit, await systemd.start(unit), systemd, signal));
+  const startPlainly = startUnit ?? ((unit, omitted) => startWithout(unit, omitted, systemd, signal));
   const others = due.filter(({ role }) => role !== 'own');
   const pending = await findUnitsNeedingStart(others, ports);
   const withheld: WithheldStarts = { stopped: [], withoutCluster: [] };
@@ -140,7 +140,7 @@ export async function requestPendingStarts(
     const facts = await systemd.unit(unit);
     const leftOut = await findLeftOut(facts);
     if (leftOut.includes(facts.id)) return undefined;
-    const { stopped, pulling, unstopped } = await readStops(unit);
+    const { stopped, pulling, unstopped, dropped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);
     if (pulling.has(unit) && !(await canStartAlone(facts, unit, pulling))) return undefined;
 
@@ -154,7 +154,7 @@ export async function requestPendingStarts(
     await resetStartLimit(facts, systemd);
     const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
     const startsAlone = omitsCluster || pulling.has(unit) || [...premature, ...leftOut].length > 0;
-    const start = startsAlone ? await prepareStartAlone(facts, leftOut, systemd) : () => startPlainly(unit);
+    const start = startsAlone ? await prepareStartAlone(facts, leftOut, systemd) : () => startPlainly(unit, dropped);
     return startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
   };
   const request = async (): Promise<void> => {
@@ -181,6 +181,20 @@ async function findUnitsOfLaterRounds(starts: PendingStarts, ports: ListPorts): 
 async function resetStartLimit(facts: UnitFacts, systemd: Systemd): Promise<void> {
   if (facts.activeState === 'failed') await systemd.resetFailed(facts.name);
   if (isTrigger(facts.name)) await resetTriggeredUnit(facts, systemd);
+}
+
+async function startWithout(
+  unit: string,
+  omitted: readonly string[],
+  systemd: Systemd,
+  signal: AbortSignal,
+): Promise<unknown> {
+  if (omitted.length > 0) {
+    using start = await systemd.prepareStart(unit, { watched: [], conflicts: omitted }, signal);
+    const job = await start.send();
+    if (job) return job;
+  }
+  return retryAsDependency(unit, await systemd.start(unit), systemd, signal);
 }
 
 async function prepareStartAlone(

@@ -91,7 +91,7 @@ async function requestUnitAhead(
   }
 
   using unitRequest = await prepareUnitRequest(await ports.systemd.unit(unit), context, firstRunAt);
-  const startUnit = (): Promise<unknown> => unitRequest.send([]);
+  const startUnit = (_: string, omitted: readonly string[]): Promise<unknown> => unitRequest.send(omitted);
   const findLeftOut = (): Promise<string[]> => Promise.resolve(unitRequest.leftToPacemaker);
   await startParkedUnits({ isDue: entry => entry.unit === unit, daemons, findLeftOut, startUnit }, ports, stop.signal);
 }

@@ -50,6 +50,8 @@ interface StoppedUnits {
 interface StopsBeforeStart extends StoppedUnits {
   /** The watched units that the start concerns, and that nobody has stopped so far. */
   readonly unstopped: readonly string[];
+  /** The units that the start would pull in, although the boot has dropped them. */
+  readonly dropped: readonly string[];
 }
 
 export function isUpOrStarting(unit: UnitState): boolean {
@@ -110,8 +112,9 @@ export async function createStopReader(
     const newlyStopped = await findUnitsWithStoppedMarker(candidates, ports.systemd);
     known.push(...newlyStopped);
     if (newlyStopped.length > 0) stops = await findDeliberatelyStoppedUnits(listed, ports, ignored);
-    const exempt = [...known, ...ignored, ...listIndispensableUnits(listed)];
-    return { ...stops, unstopped: candidates.filter(name => !exempt.includes(name)) };
+    const dropped = await findDroppedWants(await Promise.all(candidates.map(readUnit)), listed, ports.systemd);
+    const exempt = [...known, ...ignored, ...dropped, ...listIndispensableUnits(listed)];
+    return { ...stops, dropped, unstopped: candidates.filter(name => !exempt.includes(name)) };
   };
 }
 
@@ -119,7 +122,7 @@ function listIndispensableUnits(listed: readonly ParkedUnit[]): string[] {
   return listed.filter(isIndispensable).map(({ unit }) => unit);
 }
 
-/** Returns the watched units that are down after a stop, or whose start would displace a unit that conflicts with them. */
+/** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
 async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
   const { systemd } = ports;
   const own = listIndispensableUnits(listed);
@@ -134,8 +137,7 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const stopped = await omitPartsStoppedWithCluster(await findUnitsWithStoppedMarker(down, systemd), listed, ports);
   const ownServices = own.filter(unit => !clusterDaemonUnits.includes(unit));
   const stoppedOwn = (await findUnitsLostUnderCluster(ownServices, systemd)).filter(mayHaveBeenStopped);
-  const dropped = await findDroppedWants(facts, listed, systemd);
-  return [...stopped, ...dropped, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
+  return [...stopped, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
 }
 
 /** muster starts the stop marker of a waiting unit again after a stop of the cluster, but not that of a dependency. */

@@ -32,15 +32,22 @@ function leavesItOut({ title, steps, ...rest }: Starter): Event {
   };
 }
 
+/** These units are down during the wait, so only a request with all other dependencies starts the waiting ones. */
+const endedRequirements = {
+  'spool.service': '[Service]\nExecStart=/bin/true\n',
+  'prepare.service': '[Service]\nExecStart=/bin/true\n',
+};
+
 const wantedByUnit: Life = {
   ...onDummies,
   title: 'a dropped unit that a waiting unit wants',
   config: parksSoon,
   site: {
-    'app.service': afterCluster('Wants=sendmail.service'),
+    'web.service': afterCluster('Wants=sendmail.service', 'Requires=spool.service'),
+    'app.service': afterCluster('After=web.service', 'Wants=sendmail.service', 'Requires=prepare.service'),
     'postfix.service': afterCluster('After=app.service', 'Conflicts=sendmail.service'),
   },
-  files: unitFiles({ 'sendmail.service': oneshot({ install: '' }) }),
+  files: unitFiles({ ...endedRequirements, 'sendmail.service': oneshot({ install: '' }) }),
   events: [byMuster, byHand, withoutRun, byFallback].map(leavesItOut),
 };
 
@@ -48,7 +55,10 @@ const wantedByService: Life = {
   ...wantedByUnit,
   title: 'a dropped unit that a service wants',
   config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
-  files: unitFiles({ 'sendmail.service': oneshot({ unit: ['After=pacemaker.service'], install: '' }) }),
+  files: unitFiles({
+    ...endedRequirements,
+    'sendmail.service': oneshot({ unit: ['After=pacemaker.service'], install: '' }),
+  }),
   events: [byMuster, byHand, byFallback].map(leavesItOut),
 };
 
@@ -57,7 +67,7 @@ const wantedByDaemon: Life = {
   ...wantedByUnit,
   title: 'a dropped unit that pacemaker wants',
   site: {
-    ...wantedByUnit.site,
+    'postfix.service': afterCluster('After=app.service', 'Conflicts=sendmail.service'),
     'app.service': afterCluster(),
     'sendmail.service': oneshot({ install: 'WantedBy=pacemaker.service' }),
   },

@@ -11,7 +11,7 @@ import {
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
-import { isIn, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { isIn, startWithoutMuster, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const yearly = '[Timer]\nOnActiveSec=1y\nAccuracySec=100ms\n[Install]\nWantedBy=timers.target\n';
 const timerFires = `mkdir /run/systemd/system/job.timer.d
@@ -96,6 +96,25 @@ const boundRequirement: Life = {
   ],
 };
 
+const skippedRequirement: Life = {
+  ...onDummies,
+  title: 'a unit that wants a stopped one, and requires a skipped one',
+  config: parksSoon,
+  site: {
+    'nfs.service': oneshot({
+      unit: ['After=pacemaker.service gssd.service', 'Requires=gssd.service', 'Wants=statd.service'],
+    }),
+  },
+  files: unitFiles({
+    'gssd.service': oneshot({ unit: ['ConditionPathExists=/etc/krb5.keytab'], install: '' }),
+    'statd.service': oneshot({ install: '' }),
+  }),
+  events: [
+    { title: 'muster starts it', steps: [...stopStatd, sanReturns] },
+    { title: 'the script starts it', steps: [...stopStatd, ...startWithoutMuster] },
+  ].map(event => ({ ...event, wanted: 'up', checks: [hasState('statd.service', 'inactive')] })),
+};
+
 /** systemctl masks no unit whose file is in /etc. */
 const maskSidecar = 'ln -sf /dev/null /etc/systemd/system/sidecar.service; systemctl daemon-reload';
 
@@ -153,6 +172,7 @@ compareBesideEnable([
   lateRequirement,
   throughCorosync,
   boundRequirement,
+  skippedRequirement,
   laterRequirement('a unit', 'pacemaker.service', 'corosync, pacemaker'),
   laterRequirement('a late unit', 'agent.service', 'corosync, pacemaker, { unit: agent, requires: [spool] }'),
 ]);
