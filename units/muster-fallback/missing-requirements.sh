@@ -5,10 +5,11 @@ has_requirements() { # UNIT ALL_THAT_GET_A_REQUEST THOSE_AFTER_THE_UNIT
   upcoming=$(without "$(units_in "$1" After)" "$3")
   passable=$(only "$alone $pulling" "$upcoming")
   starting_alone=$(reach "$1" Requires,BindsTo,Requisite those_passable)
+  accepted="$bound_to_unit $(reach "$1" Requires those_passable)"
   for dependent in $starting_alone; do
     needed_first=$(without "$(units_before "$dependent" "$1 $upcoming")" "$(units_in "$dependent" BindsTo,Requisite)")
     requirements="$needed_first $(without "$1 $upcoming" "$(units_in "$dependent" Requires)")"
-    for required in $(those_down "$(without "$bound_to_unit" "$requirements")"); do
+    for required in $(those_down "$(without "$accepted" "$requirements")"); do
       case $required in *.slice) continue ;; esac
       read_facts "$(show_each "$fact_names" "$required")"
       if was_skipped "$required" && ! has_word "$needed_first" "$required"; then continue; fi

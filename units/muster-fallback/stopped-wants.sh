@@ -18,13 +18,14 @@ find_stopped_wants() { # DAEMONS
 }
 
 # src/start/gate/stops/dropped-wants.ts explains why a late request leaves these units out.
-dropped_wants() {
+dropped_wants() { # UNITS_THAT_ARE_DOWN
   all_listed=$(listed_with '.*')
-  unlisted=$(without "$all_listed" "$(watched_units)")
+  unlisted=$(without "$all_listed" "$1")
   listed_rivals=$(only "$all_listed" "$(conflicting_units "$unlisted")")
-  [ -n "$listed_rivals" ] || return 0
-  in_conflict=$(those_down "$(only "$(conflicting_units "$listed_rivals")" "$unlisted")")
-  without "$(reach "$all_listed" "$gets_stop_from")" "$in_conflict"
+  for loser in $(only "$(conflicting_units "$listed_rivals")" "$unlisted"); do
+    stopping_too=$(reach "$loser" "$passes_stop_to")
+    if [ -z "$(only "$all_listed" "$stopping_too")" ] && is_stop_harmless "$loser"; then printf '%s\n' "$stopping_too"; fi
+  done
 }
 
 requested_with() { # UNITS

@@ -40,6 +40,7 @@ stop_times_of() { # UNITS
 }
 
 # Sets `stopped` to the units that stay down, and `pulling` to those whose ordinary start would start one of them.
+# Every request has to leave out the units of `dropped`.
 find_stops() {
   known_stops=$(stop_times)
   unwatched=$(sed -n '/ watched/d; s/ own.*//p' "$parked")
@@ -47,7 +48,8 @@ find_stops() {
   displaced=$(with_running_conflict "$(those_down "$(without "$daemons $(units_in_file)" "$unwatched")")")
   indispensable=$(without "$displaced" "$unwatched")
   down=$(those_down "$(without "$indispensable" "$(watched_units)")")
-  origins=$(with_stopped_marker "$down")
+  dropped=$(dropped_wants "$down")
+  origins=$(with_stopped_marker "$(without "$dropped" "$down")")
   origins=$(without "$(parts_stopped_with_cluster "$origins")" "$origins")
   origins="$origins $displaced $(with_running_conflict "$down")"
   stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down)")

@@ -17,6 +17,11 @@ test.for<[cause: string, isLeftOut: boolean, units: Units]>([
   ['it conflicts with a waiting unit', true, { [sendmail]: { conflicts: [postfix] } }],
   ['only a unit that does not wait conflicts with it', false, { 'other.service': { conflicts: [sendmail] } }],
   ['somebody has started it', false, { ...conflict, [sendmail]: { activeState: 'active' } }],
+  [
+    'a running unit is part of it',
+    false,
+    { ...conflict, 'log.service': { activeState: 'active', partOf: [sendmail] } },
+  ],
   ['a waiting unit is part of it', false, { ...conflict, [app]: { partOf: [sendmail] } }],
   [
     'a waiting unit needs it through another',

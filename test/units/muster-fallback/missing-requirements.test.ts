@@ -67,6 +67,13 @@ test.for<Case>([
     pending: [app, sidecar, helper],
     starts: false,
   },
+  {
+    requirement: 'requires a unit that is bound to it',
+    units: { [app]: requiresSidecar, [sidecar]: { requires: [helper] }, [helper]: { bindsTo: [sidecar] } },
+    alone: [app, sidecar, helper],
+    pending: [app, helper, sidecar],
+    starts: true,
+  },
   { requirement: 'was skipped', units: { [app]: { requires: [helper] }, [helper]: skipped }, starts: true },
   {
     requirement: 'was skipped, but must run',

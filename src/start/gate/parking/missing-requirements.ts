@@ -27,9 +27,10 @@ export async function areRequirementsMet(root: UnitFacts, others: OtherStarts, s
     for (const requirement of await findMissing([...requires, ...neededFirst], systemd)) {
       const { name } = requirement;
       const isNeededFirst = neededFirst.includes(name);
-      if (bound.includes(name) || (wasSkipped(requirement) && !isNeededFirst)) continue;
+      if (startingAlone.has(name) || bound.includes(name)) continue;
+      if (wasSkipped(requirement) && !isNeededFirst) continue;
       if (!(isNeededFirst ? earlierRequests : requests).includes(name)) return false;
-      if (others.alone.has(name) && !startingAlone.has(name)) startingAlone.set(name, requirement);
+      if (others.alone.has(name)) startingAlone.set(name, requirement);
     }
   }
   return true;

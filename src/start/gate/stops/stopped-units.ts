@@ -108,11 +108,12 @@ export async function createStopReader(
       ...listUnitsStartedWith(facts),
       ...listStopPropagatingDependencies(facts),
     ]);
-    const candidates = watched.filter(name => related.has(name) && !known.includes(name));
+    const concerned = watched.filter(name => related.has(name));
+    const candidates = concerned.filter(name => !known.includes(name));
     const newlyStopped = await findUnitsWithStoppedMarker(candidates, ports.systemd);
     known.push(...newlyStopped);
     if (newlyStopped.length > 0) stops = await findDeliberatelyStoppedUnits(listed, ports, ignored);
-    const dropped = await findDroppedWants(await Promise.all(candidates.map(readUnit)), listed, ports.systemd);
+    const dropped = await findDroppedWants(await Promise.all(concerned.map(readUnit)), listed, ports.systemd);
     const exempt = [...known, ...ignored, ...dropped, ...listIndispensableUnits(listed)];
     return { ...stops, dropped, unstopped: candidates.filter(name => !exempt.includes(name)) };
   };
@@ -137,7 +138,10 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const stopped = await omitPartsStoppedWithCluster(await findUnitsWithStoppedMarker(down, systemd), listed, ports);
   const ownServices = own.filter(unit => !clusterDaemonUnits.includes(unit));
   const stoppedOwn = (await findUnitsLostUnderCluster(ownServices, systemd)).filter(mayHaveBeenStopped);
-  return [...stopped, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
+  // The request that leaves such a unit out also stops its marker.
+  const dropped = await findDroppedWants(facts, listed, systemd);
+  const byRequest = stopped.filter(unit => !dropped.includes(unit));
+  return [...byRequest, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
 }
 
 /** muster starts the stop marker of a waiting unit again after a stop of the cluster, but not that of a dependency. */

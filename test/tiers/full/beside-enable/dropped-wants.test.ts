@@ -5,6 +5,7 @@ import { breakMuster, repairMuster } from '../../lab/support/beside-enable/fault
 import {
   boot,
   bootAndPark,
+  defaultConfig,
   onDummies,
   parksSoon,
   sanReturns,
@@ -62,6 +63,19 @@ const wantedByService: Life = {
   events: [byMuster, byHand, byFallback].map(leavesItOut),
 };
 
+/** muster requests these units one after the other. The first request also stops the marker of the dropped unit. */
+const wantedByLateUnits: Life = {
+  ...wantedByUnit,
+  title: 'a dropped unit that late units want',
+  config: `${defaultConfig}  spool: { path: /srv }\nbootWait: 3s\nservices: [corosync, pacemaker, { unit: agent, requires: [spool] }]\n`,
+  site: {
+    ...wantedByUnit.site,
+    'agent.service': afterCluster('Before=web.service'),
+    'news.service': afterCluster('After=app.service', 'Before=postfix.service', 'Wants=sendmail.service'),
+  },
+  events: [byMuster].map(leavesItOut),
+};
+
 /** A person's start of pacemaker starts the wanted unit, as on any node. */
 const wantedByDaemon: Life = {
   ...wantedByUnit,
@@ -96,4 +110,4 @@ const rivalOfDaemon: Life = {
   ],
 };
 
-compareBesideEnable([wantedByUnit, wantedByService, wantedByDaemon, rivalOfDaemon]);
+compareBesideEnable([wantedByUnit, wantedByLateUnits, wantedByService, wantedByDaemon, rivalOfDaemon]);
