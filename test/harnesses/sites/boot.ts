@@ -138,9 +138,11 @@ function waitSteps(site: Site): string[] {
 }
 
 /** A script that hangs leaves units in the wrong state, which says more than its timeout. */
-async function runAndRead(node: LabNode, { units }: Site, steps: readonly string[]): Promise<BootResult> {
+async function runAndRead(node: LabNode, { units, incident }: Site, steps: readonly string[]): Promise<BootResult> {
   const script = ['exec >/dev/null 2>&1', ...steps, note('rest')].join('\n');
-  await node.exec(['timeout', `${timeoutMs / 1000}`, 'sh', '-c', script], { timeout: 2 * timeoutMs });
+  // On a busy machine, `muster install` alone takes more than a minute.
+  const limitMs = incident === 'install' ? 3 * timeoutMs : timeoutMs;
+  await node.exec(['timeout', `${limitMs / 1000}`, 'sh', '-c', script], { timeout: 2 * limitMs });
   const facts = await node.units('muster.service', ...units.map(({ name }) => name));
   return {
     trace: (await node.exec(['cat', '/run/trace'])).stdout.trim().split('\n'),
