@@ -43,7 +43,7 @@ stop_times_of() { # UNITS
 # Every request has to leave out the units of `dropped`.
 find_stops() {
   known_stops=$(stop_times)
-  unwatched=$(sed -n '/ watched/d; s/ own.*//p' "$parked")
+  unwatched=$(grep -sv ' watched' "$parked" | sed -n 's/ own.*//p')
   # Until muster has recorded its file, a service may be optional, so a conflicting unit wins.
   displaced=$(with_running_conflict "$(those_down "$(without "$daemons $(units_in_file)" "$unwatched")")")
   indispensable=$(without "$displaced" "$unwatched")
@@ -89,7 +89,7 @@ park_stopped_jobs() {
 }
 
 park_jobless_units() {
-  reached=$(with_stopped_marker "$(sed -n 's/ .* watched queued$//p' "$parked")")
+  reached=$(with_stopped_marker "$(listed_with '.* watched queued')")
   jobless=$(show_each InactiveExitTimestampMonotonic "$(those_down "$reached")" | while read -r unit fact; do
     is_in_this_boot "${fact#*=}" || printf '%s\n' "$unit"
   done)
