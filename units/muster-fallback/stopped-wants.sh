@@ -86,7 +86,7 @@ request_target_name() { # UNIT
 
 request_target_text() { # UNIT
   printf '%s\n' '[Unit]' "Description=Request for $1 (muster)" DefaultDependencies=no StopWhenUnneeded=yes
-  printf '%s\n' "Requires=$1" "Conflicts=$omitted"
+  printf '%s\n' "Requires=$1" "Conflicts=${omitted# }"
   has_word "$daemons" "$1" || return 0
   # The daemon may pull in a waiting unit only through a stopped one.
   printf 'Wants=%s\n' "$(without "$daemons $stopped" "$(only "$(requested_with "$1")" "$(units_that_waited)")")"

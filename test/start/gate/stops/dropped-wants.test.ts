@@ -1,12 +1,12 @@
 /** app.service wants sendmail.service. Each case runs on muster and on its fallback. */
 import { mkdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
-import type { ParkedUnit } from '../../../src/start/gate/parking/parked-list.ts';
-import { findDroppedWants } from '../../../src/start/gate/stops/dropped-wants.ts';
-import type { Systemd } from '../../../src/system/systemd/systemd.ts';
-import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
-import { parkedNode, sysinitId } from './support/scenes.ts';
+import { pacemaker } from '../../../../src/cluster/unit-names.ts';
+import type { ParkedUnit } from '../../../../src/start/gate/parking/parked-list.ts';
+import { findDroppedWants } from '../../../../src/start/gate/stops/dropped-wants.ts';
+import type { Systemd } from '../../../../src/system/systemd/systemd.ts';
+import { showUnits, systemdOf, type Units } from '../../../units/muster-fallback/support/both-sides.ts';
+import { parkedNode, sysinitId } from '../../../units/muster-fallback/support/scenes.ts';
 
 const [app, postfix, sendmail] = ['app.service', 'postfix.service', 'sendmail.service'];
 const listed = [app, postfix].map((unit): ParkedUnit => ({ unit, role: 'follows', isLate: false }));
