@@ -34,6 +34,7 @@ import { isStartJobDone } from '../gate/parking/unit-results.ts';
 import { watchRequestsOf } from '../gate/requested-services.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
+import { followJoblessOneshot } from './jobless-oneshot.ts';
 import { mayExceedStartLimit, readStartLimit, startGraceMs } from './start-limit.ts';
 
 /**
@@ -192,7 +193,8 @@ export async function waitForStartJob(
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
   const end = await waitWhileRunning(context, start, job);
-  return end.result === 'lost' ? await inferJobEnd(context, end, requestedAt) : end;
+  if (end.result === 'lost') return await inferJobEnd(context, end, requestedAt);
+  return await followJoblessOneshot(context, start.service, end, requestedAt);
 }
 
 async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
