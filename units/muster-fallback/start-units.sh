@@ -16,7 +16,7 @@ start_units() { # UNITS
   [ -n "$follows_start" ] || stop_overruled_units "$(only "$1" "$daemons")"
   stop_units_overruled_by_services "$(without "$daemons" "$(only "$indispensable" "$1")")"
   find_stopped_wants "$(only "$1" "$daemons")"
-  [ -z "$dropped" ] || omitted=$(without '' "$omitted $(only "$dropped" "$(requested_with "$1")")")
+  omit_dropped_wants "$1"
   alone=$(only "$pulling $wanting_cluster" "$1")
   if [ -n "$pulled_in_by_others$alone" ]; then while_jobs_are_held send_requests "$1"; else send_requests "$1"; fi
 }

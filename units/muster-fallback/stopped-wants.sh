@@ -28,6 +28,13 @@ dropped_wants() { # UNITS_THAT_ARE_DOWN
   done
 }
 
+# Adds to `omitted` the dropped units that these requests would start.
+omit_dropped_wants() { # UNITS
+  [ -n "$dropped" ] || return 0
+  pulled_in=$(only "$dropped" "$(requested_with "$1")")
+  omitted=$(without '' "$omitted $pulled_in")
+}
+
 requested_with() { # UNITS
   reach "$1" Wants,Requires,BindsTo those_not_active
 }

@@ -8,7 +8,7 @@ import { gateUnit } from '../../system/muster-units.ts';
 import { parseConflictingJob } from '../../system/systemd/down-reasons.ts';
 import type { SystemdRefusal } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, isGateShut, listConfiguredDaemons, type RunContext } from '../context/run-context.ts';
-import { waitUntilUnitHasNoJob } from '../services/start-job.ts';
+import { waitUntilUnitHasNoJob } from '../services/unit-wait.ts';
 
 const refusalsForQueuedJobs = ['TransactionIsDestructive', 'TransactionOrderIsCyclic'];
 

@@ -3,14 +3,12 @@
  * Requires= without After=. Another attempt would then repeat a oneshot that has succeeded.
  */
 import type { Service } from '../../config/config.ts';
-import { createAbortScope } from '../../lib/async.ts';
-import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isUp, type FinishedJob, type UnitDetails } from '../../system/systemd/systemd.ts';
-import { ChangeNotifier } from '../context/change-notifier.ts';
+import { isAutoRestartPending, isUp, type FinishedJob, type UnitState } from '../../system/systemd/systemd.ts';
 import type { RunContext } from '../context/run-context.ts';
 import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { readStartLimit } from './start-limit.ts';
+import { waitForUnitState } from './unit-wait.ts';
 
 /** Waits for such a oneshot, and counts its job as done if it succeeds. Returns any other `end` unchanged. */
 export async function followJoblessOneshot(
@@ -20,28 +18,27 @@ export async function followJoblessOneshot(
   requestedAt: Milliseconds,
 ): Promise<FinishedJob> {
   if (end.result !== 'dependency' || end.unit.service?.type !== 'oneshot') return end;
-  if (!isRunning(end.unit) && end.unit.inactiveExitAt <= requestedAt) return end;
-  const unit = await waitUntilEnded(context, service);
-  const hasSucceeded = isUp(unit) || (await isFinishedOneshot(unit, context.ports.systemd));
+  const hasBegun = isRunning(end.unit) || end.unit.inactiveExitAt > requestedAt;
+  if (!hasBegun) return end;
+
+  const { systemd, clock } = context.ports;
+  const deadlineAt = clock.now() + (await readStartLimit(context, service)).limit;
+  const wait = { unit: service.unit, waitsWhile: isRunning, deadlineAt };
+  const state = await waitForUnitState(context, wait, context.stop.signal);
+  // A script may exit with 0 when somebody stops it, although it has not done its work.
+  if (state === undefined || isBeingStopped(state)) return end;
+
+  const unit = await systemd.details(service.unit);
+  const hasSucceeded = isUp(unit) || (await isFinishedOneshot(unit, systemd));
   return hasSucceeded ? { result: 'done', unit } : end;
 }
 
-async function waitUntilEnded(context: RunContext, service: Service): Promise<UnitDetails> {
-  const { systemd, clock } = context.ports;
-  const deadlineAt = clock.now() + (await readStartLimit(context, service)).limit;
-  using listening = createAbortScope();
-  const changes = new ChangeNotifier();
-  context.unitStates.onChange(service.unit, () => changes.notify(), listening.signal);
-  context.unitStates.follow([service.unit]).catch(logError);
-  for (;;) {
-    const unit = await systemd.details(service.unit);
-    if (!isRunning(unit) || clock.now() >= deadlineAt) return unit;
-    await changes.waitForChange(clock, deadlineAt, context.stop.signal);
-  }
+/** A oneshot passes through `deactivating` if it has commands for its stop. */
+function isRunning(state: UnitState): boolean {
+  if (isAutoRestartPending(state) || isBeingStopped(state)) return false;
+  return state.activeState === 'activating' || state.activeState === 'deactivating';
 }
 
-/** A oneshot passes through `deactivating` if it has commands for its stop. */
-function isRunning({ activeState, subState }: UnitDetails): boolean {
-  if (subState.startsWith('auto-restart')) return false;
-  return activeState === 'activating' || activeState === 'deactivating';
+function isBeingStopped({ job }: UnitState): boolean {
+  return job?.type === 'stop';
 }

@@ -9,10 +9,10 @@ import {
   classifyRefusedStart,
   createUnretryableFailure,
   findStoppingUnitBlockingStart,
-  waitUntilUnitHasNoJob,
   type StartAttempt,
   type StartFailure,
 } from './start-job.ts';
+import { waitUntilUnitHasNoJob } from './unit-wait.ts';
 
 interface RefusedStart extends StartAttempt {
   readonly retry: RetryCheck;

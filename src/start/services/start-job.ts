@@ -25,7 +25,6 @@ import {
   type SystemdRefusal,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
-import { ChangeNotifier } from '../context/change-notifier.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { releaseFromGivenUpServices } from '../gate/added-orders.ts';
 import { wasSkippedAsFinished } from '../gate/parking/finished-oneshots.ts';
@@ -304,25 +303,4 @@ export async function findStoppingUnitBlockingStart(
   await throwIfShuttingDown(context);
   const job = parseConflictingJob(refused);
   return job?.type === 'stop' ? job.unit : undefined;
-}
-
-/** Waits until the unit has no systemd job. Returns false if it still has one at the time `deadlineAt`. */
-export async function waitUntilUnitHasNoJob(
-  context: RunContext,
-  unit: string,
-  deadlineAt: Milliseconds,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const { systemd, clock } = context.ports;
-  using listening = createAbortScope();
-  const changes = new ChangeNotifier();
-  context.unitStates.onChange(unit, () => changes.notify(), listening.signal);
-  context.unitStates.follow([unit]).catch(logError);
-
-  // Query systemd instead of the cached state, because the D-Bus signal about the stop job may not have arrived yet.
-  while ((await systemd.list([unit]))[0]?.job) {
-    if (clock.now() >= deadlineAt) return false;
-    await changes.waitForChange(clock, deadlineAt, signal);
-  }
-  return true;
 }

@@ -37,8 +37,8 @@ import {
   classifyStartJobResult,
   findStoppingUnitBlockingStart,
   inferJobEnd,
-  waitUntilUnitHasNoJob,
 } from '../services/start-job.ts';
+import { waitUntilUnitHasNoJob } from '../services/unit-wait.ts';
 import { findOneshotsToOmit, mayHaveStartedTooEarly, type PrerequisiteRequest } from './omitted-oneshots.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */

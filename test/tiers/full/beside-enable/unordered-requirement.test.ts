@@ -1,35 +1,54 @@
 /** systemd fails the job of a running oneshot if a unit that it requires fails, but lets the oneshot run to its end. */
+import { expect } from 'vitest';
 import { startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, defaultConfig, onDummies } from '../../lab/support/beside-enable/life.ts';
+import { boot, defaultConfig, onDummies, type Check, type Life } from '../../lab/support/beside-enable/life.ts';
 import { oneshot } from '../../lab/support/beside-enable/unit-texts.ts';
 import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { readReport } from '../../lab/support/site.ts';
 
-/** Each unit waits for the other, so the requirement fails while the oneshot runs. */
-const importer = oneshot({
-  unit: ['After=pacemaker.service', 'Requires=helper.service'],
-  start: `echo >>/run/imports; ${until('systemctl -q is-failed helper')}`,
-}).replace('RemainAfterExit=yes\n', '');
+const untilHelperFails = until('systemctl -q is-failed helper');
 
-compareBesideEnable([
-  {
-    ...onDummies,
-    title: 'a oneshot whose requirement fails while it runs',
-    config: `${defaultConfig}services: [corosync, pacemaker, import]\n`,
-    site: {
-      'import.service': importer,
-      'helper.service': oneshot({
-        unit: ['After=pacemaker.service'],
-        start: `${until('test -e /run/imports')}; false`,
-      }),
+/** The helper fails once the import has begun. */
+function siteWith(importScript: string): Record<string, string> {
+  const importer = oneshot({ unit: ['After=pacemaker.service', 'Requires=helper.service'], start: importScript });
+  return {
+    'import.service': importer.replace('RemainAfterExit=yes\n', ''),
+    'helper.service': oneshot({ unit: ['After=pacemaker.service'], start: `${until('test -e /run/imports')}; false` }),
+  };
+}
+
+const succeeds: Life = {
+  ...onDummies,
+  title: 'a oneshot whose requirement fails while it runs',
+  config: `${defaultConfig}services: [corosync, pacemaker, import]\n`,
+  site: siteWith(`echo >>/run/imports; ${untilHelperFails}`),
+  events: [
+    {
+      title: 'runs once',
+      steps: [boot],
+      wanted: 'up',
+      checks: [startsOnce('import.service'), startInOrder('corosync', 'pacemaker')],
     },
-    events: [
-      {
-        title: 'runs once',
-        steps: [boot],
-        wanted: 'up',
-        checks: [startsOnce('import.service'), startInOrder('corosync', 'pacemaker')],
-      },
-    ],
-  },
-]);
+  ],
+};
+
+const isNotReady: Check = async muster => expect(await readReport(muster)).not.toMatchObject({ outcome: 'ready' });
+
+/** The script cleans up after a stop, and then exits with 0. */
+const isStopped: Life = {
+  ...onDummies,
+  title: 'such a oneshot that somebody stops',
+  config: `${defaultConfig}services: [corosync, pacemaker, { unit: import, attempts: 1 }]\n`,
+  site: siteWith(`trap "sleep 2; exit 0" TERM; echo >>/run/imports; while :; do sleep 0.2 || :; done`),
+  events: [
+    {
+      title: 'is no success',
+      steps: [boot, untilHelperFails, 'systemctl stop import'],
+      wanted: 'up',
+      checks: [startsOnce('import.service'), isNotReady],
+    },
+  ],
+};
+
+compareBesideEnable([succeeds, isStopped]);
