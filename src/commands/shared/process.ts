@@ -77,6 +77,8 @@ export interface HostSystemAccess {
   onHeartbeatRequest(handler: () => void): () => void;
   /** Makes SIGTSTP (Ctrl-Z) do nothing but call `refused`. Returns the function that ends this. */
   refuseSuspend(refused: () => void): () => void;
+  /** Calls `handler` at each SIGCONT, which `fg` and `bg` send. Returns the function that removes the handler. */
+  readonly onResume: (handler: () => void) => () => void;
 }
 
 export type LockResult =

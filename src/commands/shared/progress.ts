@@ -8,7 +8,7 @@ import type { RunEventListener } from '../../start/events/run-event.ts';
 import type { CommandContext } from './command-context.ts';
 import { wrapStderrLines } from './stderr.ts';
 
-type ProgressContext = Pick<CommandContext, 'options' | 'host' | 'console' | 'canRedraw' | 'style' | 'styleOn'>;
+type ProgressContext = Pick<CommandContext, 'options' | 'system' | 'console' | 'canRedraw' | 'style' | 'styleOn'>;
 
 export interface ProgressDisplay {
   readonly sink: RunEventListener;
@@ -38,22 +38,22 @@ function withoutRepeatedHold(sink: RunEventListener): RunEventListener {
 }
 
 function startDisplay(context: ProgressContext, previousReport: Report | undefined): ProgressDisplay {
-  const { console, options } = context;
+  const { console, options, system } = context;
+  const { clock } = system.host;
   const { err, errIsJournal, errIsTerminal } = console;
 
   // Do not redraw in place with `--verbose`, because its JSON lines would garble the display.
   if (!options.verbose && !options.quiet && !errIsJournal && context.canRedraw(errIsTerminal)) {
     const style = () => ({ ...context.styleOn(true), rows: console.rows() });
-    return startLiveTerminalView({ screen: openRedrawableScreen(err), write: err, style, clock: context.host.clock });
+    const { onResume } = system;
+    return startLiveTerminalView({ screen: openRedrawableScreen(err), write: err, style, clock, onResume });
   }
 
   const write = (lines: readonly string[]) => {
     const shown = options.quiet ? [] : lines.flatMap(line => wrapStderrLines(line, console));
     if (shown.length > 0) err(`${shown.join('\n')}\n`);
   };
-  const journal = errIsJournal
-    ? new JournalWriter({ write, clock: context.host.clock, earlier: previousReport })
-    : undefined;
+  const journal = errIsJournal ? new JournalWriter({ write, clock, earlier: previousReport }) : undefined;
   const formatEvent = createPlainProgressFormatter({ utf8: context.style.utf8 });
   const sink: RunEventListener = event => {
     if (options.verbose) err(`${JSON.stringify(event)}\n`);

@@ -21,6 +21,8 @@ export interface LiveViewOptions {
   /** Returns the terminal's present style. The view calls it before each drawing, because a terminal may be resized. */
   readonly style: () => LiveViewStyle;
   readonly clock: Clock;
+  /** Calls `handler` whenever the process continues after Ctrl-Z. Returns the function that removes the handler. */
+  readonly onResume: (handler: () => void) => () => void;
 }
 
 export interface LiveTerminalView {
@@ -38,15 +40,11 @@ export interface LiveTerminalView {
 
 /** The view shows whole seconds, so it is redrawn once a second. */
 const redrawIntervalMs: Milliseconds = 1000;
-/**
- * If two redraws are further apart than this, muster assumes that it was suspended with Ctrl-Z. The shell has written
- * to the terminal since, so the view continues below that output.
- */
-const suspendThresholdMs: Milliseconds = 2000;
 /** The least time between two drawings, because events come in bursts. */
 const minDrawIntervalMs: Milliseconds = 50;
 
-export function startLiveTerminalView({ screen: opening, write, style, clock }: LiveViewOptions): LiveTerminalView {
+export function startLiveTerminalView(options: LiveViewOptions): LiveTerminalView {
+  const { screen: opening, write, style, clock, onResume } = options;
   const closing = new AbortController();
   // If the screen fails to open, the error is handled at the first drawing. This empty handler keeps Node.js from
   // reporting an unhandled rejection until then.
@@ -57,13 +55,10 @@ export function startLiveTerminalView({ screen: opening, write, style, clock }: 
   const pendingEvents: FormattedEvent[] = [];
   const pendingMessages: string[] = [];
   let wake: AbortController | undefined;
-  let drawnAt = clock.now();
 
   const draw = (screen: RedrawableScreen, hasFrame: boolean) => {
     const current = style();
     const now = clock.now();
-    if (now - drawnAt > suspendThresholdMs) screen.leave();
-    drawnAt = now;
     const lines = [
       ...renderPermanentLines(pendingEvents.splice(0), new TerminalPage(current)),
       ...pendingMessages.splice(0),
@@ -71,17 +66,30 @@ export function startLiveTerminalView({ screen: opening, write, style, clock }: 
     screen.draw(lines, hasFrame ? renderLiveFrame(state, now - clockOffset, current) : [], current.columns);
   };
 
+  const waitForNextDrawing = async () => {
+    await clock.sleep(minDrawIntervalMs, closing.signal);
+    if (pendingEvents.length > 0 || pendingMessages.length > 0) return;
+    wake = new AbortController();
+    await clock
+      .sleep(redrawIntervalMs - minDrawIntervalMs, AbortSignal.any([wake.signal, closing.signal]))
+      .catch(logError);
+    wake = undefined;
+  };
+
   const drawUntilClosed = async () => {
     const screen = await opening;
-    while (!closing.signal.aborted) {
-      draw(screen, true);
-      await clock.sleep(minDrawIntervalMs, closing.signal);
-      if (pendingEvents.length > 0 || pendingMessages.length > 0) continue;
-      wake = new AbortController();
-      await clock
-        .sleep(redrawIntervalMs - minDrawIntervalMs, AbortSignal.any([wake.signal, closing.signal]))
-        .catch(logError);
-      wake = undefined;
+    // The shell has written to the terminal while muster was suspended, so the view continues below that output.
+    const ignoreResume = onResume(() => screen.leave());
+    try {
+      while (!closing.signal.aborted) {
+        draw(screen, true);
+        const latest = clock.now() + redrawIntervalMs + minDrawIntervalMs;
+        await waitForNextDrawing();
+        // Node.js runs an overdue timer before it reports the resumption, so a late drawing leaves time for that.
+        if (clock.now() > latest) await clock.sleep(minDrawIntervalMs, closing.signal);
+      }
+    } finally {
+      ignoreResume();
     }
   };
   let drawing: Promise<void> | undefined;

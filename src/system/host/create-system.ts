@@ -61,14 +61,9 @@ export function createHostSystem(version: string) {
     runChecksInChild: runChildMuster,
     kill: (pid: number) => sendSignal(pid, 'SIGKILL'),
     requestHeartbeat: (pid: number) => sendSignal(pid, heartbeatRequest),
-    onHeartbeatRequest(handler: () => void) {
-      process.on(heartbeatRequest, handler);
-      return () => void process.off(heartbeatRequest, handler);
-    },
-    refuseSuspend(onRefused: () => void) {
-      process.on('SIGTSTP', onRefused);
-      return () => void process.off('SIGTSTP', onRefused);
-    },
+    onHeartbeatRequest: (handler: () => void) => handleSignal(heartbeatRequest, handler),
+    refuseSuspend: (onRefused: () => void) => handleSignal('SIGTSTP', onRefused),
+    onResume: (handler: () => void) => handleSignal('SIGCONT', handler),
     stopOnSignals(stop: Stoppable, onHangup?: () => void) {
       process.on('SIGINT', () => stop.request('SIGINT'));
       process.on('SIGTERM', () => stop.request('SIGTERM'));
@@ -99,6 +94,12 @@ async function writeToSystemConsole(line: string): Promise<void> {
 
 /** A signal needs no space in /run, and a process without a handler ignores this one. */
 const heartbeatRequest = 'SIGURG';
+
+/** Returns the function that removes the handler. */
+function handleSignal(signal: NodeJS.Signals, handler: () => void): () => void {
+  process.on(signal, handler);
+  return () => void process.off(signal, handler);
+}
 
 function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {

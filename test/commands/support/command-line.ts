@@ -59,6 +59,7 @@ export function commandLine(changes: Partial<HostSystemAccess> = {}, node = mach
       requestHeartbeat: () => undefined,
       onHeartbeatRequest: () => () => undefined,
       refuseSuspend: () => () => undefined,
+      onResume: () => () => undefined,
       ...changes,
     },
   };

@@ -121,6 +121,7 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
     requestHeartbeat: () => undefined,
     onHeartbeatRequest: () => () => undefined,
     refuseSuspend: () => () => undefined,
+    onResume: () => () => undefined,
     ...changed,
   });
 

@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { setImmediate as drain } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { LiveViewStyle } from '../../../src/report/live/progress-lines.ts';
@@ -16,14 +17,15 @@ import { gate, prerequisite, stream } from '../support/stream.ts';
 
 const plain: LiveViewStyle = { columns: 80, rows: 24, colour: false, utf8: true };
 const until = (events: readonly RunEvent[], time: number) => events.filter(({ at }) => at <= time);
+const neverResumed: LiveViewOptions['onResume'] = () => () => undefined;
 
 /** log-update is loaded before the first event: clocks of tests do not wait for it. */
 async function startOn(
   { write }: { write: (text: string) => void },
-  { style, clock }: Pick<LiveViewOptions, 'style' | 'clock'>,
+  options: Pick<LiveViewOptions, 'style' | 'clock'> & Partial<LiveViewOptions>,
 ): Promise<LiveTerminalView> {
   const screen = await openRedrawableScreen(write);
-  return startLiveTerminalView({ screen: Promise.resolve(screen), write, style, clock });
+  return startLiveTerminalView({ screen: Promise.resolve(screen), write, onResume: neverResumed, ...options });
 }
 
 interface Showing {
@@ -48,6 +50,30 @@ async function show(events: readonly RunEvent[], showing: Showing = {}) {
     await clock.advance(time - clock.now());
   };
   return { clock, screen, view, playTo };
+}
+
+/** Draws the first frame, and then lets a minute pass in which no timer fires. */
+async function showUntilLateTimer() {
+  let now = 0;
+  let wake: () => void = () => undefined;
+  const sleep = () => new Promise<void>(resolve => (wake = resolve));
+  const fireTimer = async () => {
+    wake();
+    await drain();
+  };
+  const resumed = new EventEmitter();
+  const onResume = (handler: () => void) => {
+    resumed.on('resume', handler);
+    return () => void resumed.off('resume', handler);
+  };
+  const screen = createScreen(80);
+  const clock = { now: () => now, wallTime: () => new Date(), sleep };
+  const view = await startOn(screen, { style: () => plain, clock, onResume });
+  for (const event of until(runs.lateBoot(), 10)) view.sink(event);
+  await drain();
+  await fireTimer();
+  now = 60_000;
+  return { screen, fireTimer, resume: () => resumed.emit('resume') };
 }
 
 describe('the live view', () => {
@@ -147,22 +173,20 @@ describe('the live view', () => {
     expect(text.match(/^data /gm)).toHaveLength(1);
   });
 
-  it('draws below what the shell has written while muster was stopped', async () => {
-    let now = 0;
-    let wake: () => void = () => undefined;
-    const sleep = () => new Promise<void>(resolve => (wake = resolve));
-    const screen = createScreen(80);
-    const clock = { now: () => now, wallTime: () => new Date(), sleep };
-    const view = await startOn(screen, { style: () => plain, clock });
-    for (const event of until(runs.lateBoot(), 10)) view.sink(event);
-    await drain();
-    wake();
-    await drain();
+  it('draws below what the shell has written while muster was suspended', async () => {
+    const { screen, fireTimer, resume } = await showUntilLateTimer();
     screen.write('^Z\n$ fg\n');
-    now = 60_000;
-    wake();
-    await drain();
+    await fireTimer();
+    resume();
+    await fireTimer();
     expect(screen.text()).toMatch(/\nWaiting 0, .*\n\^Z\n\$ fg\nWaiting 1min, no limit at boot/s);
+  });
+
+  it('redraws in place after a busy machine has held muster up', async () => {
+    const { screen, fireTimer } = await showUntilLateTimer();
+    await fireTimer();
+    await fireTimer();
+    expect(screen.text().match(/Waiting \w+/g)).toEqual(['Waiting 1min']);
   });
 
   it('prints other messages above the frame, and directly once it is closed', async () => {
@@ -194,7 +218,13 @@ describe('the live view', () => {
   it('does not disturb the run when nothing can be drawn at all', async () => {
     const clock = createVirtualClock();
     const screen = Promise.reject(new Error('no Intl.Segmenter'));
-    const view = startLiveTerminalView({ screen, write: () => undefined, style: () => plain, clock });
+    const view = startLiveTerminalView({
+      screen,
+      write: () => undefined,
+      style: () => plain,
+      clock,
+      onResume: neverResumed,
+    });
     for (const event of runs.goodBoot()) view.sink(event);
     await expect(view.close()).resolves.toBeUndefined();
   });

@@ -55,11 +55,14 @@ interface Showing {
   readonly columns?: number;
   readonly environment?: Readonly<Record<string, string>>;
   readonly on?: PrivateManager;
+  /** A command that runs muster's command line. */
+  readonly shell?: readonly string[];
 }
 
-function up({ file = 'waiting', args = [], columns = 80, environment = {}, on = manager }: Showing = {}): Promise<Pty> {
+function up(showing: Showing = {}): Promise<Pty> {
+  const { file = 'waiting', args = [], columns = 80, environment = {}, on = manager, shell = [] } = showing;
   const argv = [process.execPath, bundle.program, 'up', '--user', '--config', join(home, `${file}.yaml`), ...args];
-  return Pty.open(argv, {
+  return Pty.open([...shell, ...argv], {
     columns,
     environment: { TERM: 'xterm', LANG: 'C.UTF-8', HOME: home, ...on.environment, ...environment },
   });
@@ -69,12 +72,14 @@ const dryRun = { args: ['--dry-run'] };
 /** So many seconds or more: on a busy machine a second may pass without being shown. */
 const waited = (least: number) => new RegExp(`(?:Waiting|met,) (?:[${least}-9]|\\d\\d)(?:\\.\\d)?s`);
 const head = /(?:Waiting |\d\/3 met, )\d/g;
+/** A screen that is only half redrawn has parts of two frames. */
+const oneFrame = new RegExp(`^(?!(?:.*${head.source}){2}).*${head.source}`, 's');
 
 describe.concurrent('muster up on a real terminal', () => {
   it.each([80, 40, 20])('of %i columns redraws in place, fits, and leaves a clean screen at Ctrl-C', async columns => {
     await using terminal = await up({ ...dryRun, columns });
     await terminal.until(waited(2));
-    const shown = await oneFrame(terminal);
+    const shown = await terminal.until(oneFrame);
     // None was broken by the terminal.
     const frame = shown.slice(shown.search(head)).trimEnd().split('\n');
     expect(frame.filter(line => line.length >= columns)).toEqual([]);
@@ -98,7 +103,7 @@ describe.concurrent('muster up on a real terminal', () => {
     expect(narrow).not.toContain('Waiting');
     await terminal.resize(80);
     await terminal.until(/\nWaiting \d/);
-    await oneFrame(terminal);
+    await terminal.until(oneFrame);
     terminal.press('\u0003');
     expect(await terminal.ended).toBe(130);
     expect(terminal.screen.text()).not.toMatch(head);
@@ -119,6 +124,20 @@ describe.concurrent('muster up on a real terminal', () => {
     expect(/\u001b\[\d+m/.test(raw)).toBe(colours);
     expect(raw.includes('\u001b[1A')).toBe(redraws);
     if (ascii) expect(raw).toMatch(/^[ -~\s\u001b]*$/);
+  });
+
+  it('continues below what the shell has written after Ctrl-Z', async () => {
+    // A person takes longer to type `fg` than muster pauses between two drawings.
+    const shell = ['sh', '-mc', '"$@"; sleep 1.2; echo prompt; fg >/dev/null', 'sh'];
+    await using terminal = await up({ ...dryRun, shell });
+    await terminal.until(/program-missing/);
+    await terminal.until(waited(1));
+    terminal.press('\u001a');
+    const shown = await terminal.until(/prompt\nWaiting \d/);
+    // The frame from before the suspension is whole, with two lines for each prerequisite.
+    expect(shown).toMatch(/\nWaiting \d.*\n(?: {2}.*\n){6}\^Zprompt\n/);
+    terminal.press('\u0003');
+    expect(await terminal.ended).toBe(130);
   });
 
   it('Ctrl-S holds up what is shown, not the run', async () => {
@@ -146,11 +165,6 @@ describe.concurrent('muster up on a real terminal', () => {
     expect(terminal.screen.text()).not.toContain('suspend-refused');
   });
 });
-
-/** A screen that is only half redrawn has parts of two. */
-function oneFrame({ screen }: Pty): Promise<string> {
-  return poll('one frame is shown', 0, () => screen.text().match(head)?.length === 1 && screen.text());
-}
 
 async function untilPacemakerIsActive(manager: PrivateManager): Promise<void> {
   await poll('pacemaker is active', 15_000, async () => {
