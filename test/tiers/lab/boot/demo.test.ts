@@ -3,11 +3,12 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { isFull } from '../../../harnesses/lab/debian-tree.ts';
 import { run, runChecked } from '../../../harnesses/lab/run.ts';
 
 const project = join(import.meta.dirname, '../../../..');
 
-test('the demo builds the one tree that it boots and names, and its node becomes READY', async () => {
+test.runIf(isFull)('the demo builds the one tree that it boots and names, and its node becomes READY', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'muster-demo-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const [checkout, cache, programs] = [join(folder, 'checkout'), join(folder, 'cache'), join(folder, 'bin')];
