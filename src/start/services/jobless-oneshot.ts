@@ -3,34 +3,69 @@
  * Requires= without After=. Another attempt would then repeat a oneshot that has succeeded.
  */
 import type { Service } from '../../config/config.ts';
+import { createAbortScope } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isAutoRestartPending, isUp, type FinishedJob, type UnitState } from '../../system/systemd/systemd.ts';
+import { readLoggedEnd } from '../../system/systemd/logged-finish.ts';
+import {
+  isAutoRestartPending,
+  isUp,
+  type FinishedJob,
+  type UnitFacts,
+  type UnitState,
+} from '../../system/systemd/systemd.ts';
 import type { RunContext } from '../context/run-context.ts';
 import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
 import { readStartLimit } from './start-limit.ts';
 import { waitForUnitState } from './unit-wait.ts';
 
-/** Waits for such a oneshot, and counts its job as done if it succeeds. Returns any other `end` unchanged. */
+/**
+ * Waits for such a oneshot, and returns the result that its job would have had after a success or a stop. Returns
+ * undefined at the limit of its start, and any other `end` unchanged.
+ */
 export async function followJoblessOneshot(
   context: RunContext,
   service: Service,
   end: FinishedJob,
   requestedAt: Milliseconds,
-): Promise<FinishedJob> {
+): Promise<FinishedJob | undefined> {
   if (end.result !== 'dependency' || end.unit.service?.type !== 'oneshot') return end;
   const hasBegun = isRunning(end.unit) || end.unit.inactiveExitAt > requestedAt;
   if (!hasBegun) return end;
 
-  const { systemd, clock } = context.ports;
-  const deadlineAt = clock.now() + (await readStartLimit(context, service)).limit;
-  const wait = { unit: service.unit, waitsWhile: isRunning, deadlineAt };
-  const state = await waitForUnitState(context, wait, context.stop.signal);
-  // A script may exit with 0 when somebody stops it, although it has not done its work.
-  if (state === undefined || isBeingStopped(state)) return end;
-
+  const ending = await waitForEnd(context, service);
+  if (ending === undefined) return undefined;
+  const { systemd } = context.ports;
   const unit = await systemd.details(service.unit);
+  // A script may exit with 0 when somebody stops it, although it has not done its work.
+  if (ending === 'stopped' || (await isStopLogged(context, unit))) return { result: 'canceled', unit };
   const hasSucceeded = isUp(unit) || (await isFinishedOneshot(unit, systemd));
   return hasSucceeded ? { result: 'done', unit } : end;
+}
+
+/** A quick stop shows only in a signal, which lacks the type of the job. So that job is a stop unless a query says otherwise. */
+async function waitForEnd(context: RunContext, service: Service): Promise<'stopped' | 'ended' | undefined> {
+  const { unit } = service;
+  const endingJobs = new Set<number>();
+  const otherJobs = new Set<number>();
+  using listening = createAbortScope();
+  const noteSignal = ({ activeState, job }: UnitState): void => {
+    if (job && activeState === 'deactivating') endingJobs.add(job.id);
+  };
+  context.unitStates.onChange(unit, noteSignal, listening.signal);
+  const waitsWhile = (state: UnitState): boolean => {
+    if (state.job && !isBeingStopped(state)) otherJobs.add(state.job.id);
+    return isRunning(state);
+  };
+
+  const deadlineAt = context.ports.clock.now() + (await readStartLimit(context, service)).limit;
+  const state = await waitForUnitState(context, { unit, waitsWhile, deadlineAt }, context.stop.signal);
+  if (state === undefined) return undefined;
+  return isBeingStopped(state) || !endingJobs.isSubsetOf(otherJobs) ? 'stopped' : 'ended';
+}
+
+/** The stop may have come before the turn of this service, while muster was busy with earlier ones. */
+async function isStopLogged({ ports, stop }: RunContext, { id, inactiveExitAt }: UnitFacts): Promise<boolean> {
+  return (await readLoggedEnd({ id, how: 'stopped' }, ports, stop.signal)) > inactiveExitAt;
 }
 
 /** A oneshot passes through `deactivating` if it has commands for its stop. */

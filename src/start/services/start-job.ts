@@ -34,7 +34,7 @@ import { watchRequestsOf } from '../gate/requested-services.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 import { followJoblessOneshot } from './jobless-oneshot.ts';
-import { mayExceedStartLimit, readStartLimit, startGraceMs } from './start-limit.ts';
+import { mayExceedStartLimit, readStartLimit, startGraceMs, type StartLimit } from './start-limit.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
@@ -193,17 +193,18 @@ export async function waitForStartJob(
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
   const end = await waitWhileRunning(context, start, job);
   if (end.result === 'lost') return await inferJobEnd(context, end, requestedAt);
-  return await followJoblessOneshot(context, start.service, end, requestedAt);
+  const followed = await followJoblessOneshot(context, start.service, end, requestedAt);
+  return followed ?? (await describeStartTimeout(context, unit, await readStartLimit(context, start.service)));
 }
 
 async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
   const { service } = start;
   const { unit } = service;
-  const { limit, detail, outcome } = await readStartLimit(context, service);
+  const startLimit = await readStartLimit(context, service);
   let isJobGone = false;
   const isUnlimited = (): boolean => !start.isHeld && mayExceedStartLimit(context, service);
-  for (let remainingMs = limit; remainingMs > 0 || isUnlimited(); remainingMs -= pingIntervalMs) {
+  for (let remainingMs = startLimit.limit; remainingMs > 0 || isUnlimited(); remainingMs -= pingIntervalMs) {
     const stepMs = remainingMs > 0 ? Math.min(remainingMs, pingIntervalMs) : pingIntervalMs;
     const result = await withTimeout(job.ended, stepMs, clock, context.stop.signal);
     if (result !== timedOut) return result;
@@ -213,8 +214,12 @@ async function waitWhileRunning(context: RunContext, start: StartAttempt, job: S
     if ('result' in meanwhile) return meanwhile;
     isJobGone = meanwhile.every(state => state.job === undefined);
   }
-  const timeout = createUnretryableFailure(detail, outcome);
-  return { result: 'start-timeout', unit: await systemd.details(unit), timeout };
+  return describeStartTimeout(context, unit, startLimit);
+}
+
+async function describeStartTimeout({ ports }: RunContext, unit: string, limit: StartLimit): Promise<JobOutcome> {
+  const timeout = createUnretryableFailure(limit.detail, limit.outcome);
+  return { result: 'start-timeout', unit: await ports.systemd.details(unit), timeout };
 }
 
 type QueueExit = 'running' | 'ended' | typeof timedOut;

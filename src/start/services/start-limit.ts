@@ -19,7 +19,7 @@ import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
 export const startGraceMs: Milliseconds = 10_000;
 const fallbackLimitMs: Milliseconds = 300_000;
 
-interface StartLimit {
+export interface StartLimit {
   readonly limit: Milliseconds;
   /** What to say once the time is over. */
   readonly detail: string;

@@ -12,10 +12,10 @@ export const endMessageIds = {
   stopped: '9d1aaa27d60140bd96365438aad20286',
 } as const;
 
-/** Returns when the unit's last run of this boot has succeeded and ended by itself, or 0 if the journal does not say so. */
-export async function readLoggedFinish(
-  id: string,
-  { commands, systemd }: Pick<Ports, 'commands' | 'systemd'>,
+/** Returns when the unit's last run has ended in this way, or 0 if the journal does not say so. */
+export async function readLoggedEnd(
+  { id, how }: { readonly id: string; readonly how: keyof typeof endMessageIds },
+  { commands }: Pick<Ports, 'commands'>,
   signal: AbortSignal,
 ): Promise<Milliseconds> {
   const command = [
@@ -23,10 +23,20 @@ export async function readLoggedFinish(
     ...['_PID=1', `UNIT=${id}`, ...Object.values(endMessageIds).map(message => `MESSAGE_ID=${message}`)],
   ];
   const result = await commands.run(command, { timeout: 3000, signal }).catch(logError);
-  if (!result?.stdout.includes(`MESSAGE_ID=${endMessageIds.success}`)) return 0;
-  const at = Number(/^__MONOTONIC_TIMESTAMP=(\d+)/m.exec(result.stdout)?.[1]) / 1000;
+  if (!result?.stdout.includes(`MESSAGE_ID=${endMessageIds[how]}`)) return 0;
+  return Number(/^__MONOTONIC_TIMESTAMP=(\d+)/m.exec(result.stdout)?.[1]) / 1000;
+}
+
+/** Returns when the unit's last run of this boot has succeeded and ended by itself, or 0 if the journal does not say so. */
+export async function readLoggedFinish(
+  id: string,
+  ports: Pick<Ports, 'commands' | 'systemd'>,
+  signal: AbortSignal,
+): Promise<Milliseconds> {
+  const at = await readLoggedEnd({ id, how: 'success' }, ports, signal);
+  if (at === 0) return 0;
   // A run before rescue.target counts, because nothing repeats the start by a device or a timer.
   // Only a soft-reboot leaves older entries, so in doubt the job does not run again.
-  const isRecent = await isInThisBoot(at, systemd, [sysinitTarget]).catch(logErrorAndUse(true));
+  const isRecent = await isInThisBoot(at, ports.systemd, [sysinitTarget]).catch(logErrorAndUse(true));
   return isRecent ? at : 0;
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { node } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { formatLoggedEnd } from '../../system/systemd/support/logged-ends.ts';
 
 const helper: VirtualUnit = {
   name: 'helper.service',
@@ -31,4 +32,28 @@ test.for<[string, { code: number; runs: number }, Partial<VirtualUnit>]>([
   const { code } = await machine.run('up');
   const runs = states.filter((state, index) => state === 'activating' && states[index - 1] !== state).length;
   expect({ code, runs }).toEqual(expected);
+});
+
+test('such a oneshot gets no further attempt once it is over its time limit', async () => {
+  const slow = 'version: 1\nservices: [corosync, pacemaker, { unit: import, startTimeout: 5s }]\n';
+  const machine = node({ file: slow, units: [helper, { ...importer, starts: [{ ends: 'never' }] }] });
+  expect((await machine.run('up')).err).toContain('did not become active within 5s');
+  expect(machine.requests().filter(request => request === 'start import')).toHaveLength(1);
+});
+
+test.for([0, 2000])('such a oneshot stays down after a stop that takes %i ms', async stopTakes => {
+  const machine = node({ file, units: [helper, { ...importer, starts: [{ takes: 600_000 }], stopTakes }] });
+  const { systemd, host } = machine.world;
+  host.clock.schedule(60_000, () => systemd.administrator.stop(importer.name));
+  expect((await machine.run('up')).code).toBe(1);
+  expect(machine.requests().filter(request => request === 'start import')).toHaveLength(1);
+});
+
+test.for([
+  { when: 'during', stoppedAt: 3_600_000, code: 1 },
+  { when: 'before', stoppedAt: 0.001, code: 0 },
+])('a stop that the journal shows $when its run gives the exit status $code', async ({ stoppedAt, code }) => {
+  const machine = node({ file, units: [helper, importer] });
+  machine.world.journal = formatLoggedEnd('stopped', stoppedAt);
+  expect((await machine.run('up')).code).toBe(code);
 });

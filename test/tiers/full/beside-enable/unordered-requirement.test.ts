@@ -35,20 +35,25 @@ const succeeds: Life = {
 
 const isNotReady: Check = async muster => expect(await readReport(muster)).not.toMatchObject({ outcome: 'ready' });
 
-/** The script cleans up after a stop, and then exits with 0. */
-const isStopped: Life = {
-  ...onDummies,
-  title: 'such a oneshot that somebody stops',
-  config: `${defaultConfig}services: [corosync, pacemaker, { unit: import, attempts: 1 }]\n`,
-  site: siteWith(`trap "sleep 2; exit 0" TERM; echo >>/run/imports; while :; do sleep 0.2 || :; done`),
-  events: [
-    {
-      title: 'is no success',
-      steps: [boot, untilHelperFails, 'systemctl stop import'],
-      wanted: 'up',
-      checks: [startsOnce('import.service'), isNotReady],
-    },
-  ],
-};
+function stoppedWith(how: string, trap: string): Life {
+  return {
+    ...succeeds,
+    title: `such a oneshot that ${how} when somebody stops it`,
+    site: siteWith(`${trap}; echo >>/run/imports; sleep infinity & wait || :`),
+    events: [
+      {
+        title: 'is no success, and stays down',
+        steps: [boot, untilHelperFails, 'systemctl stop import'],
+        wanted: 'up',
+        checks: [startsOnce('import.service'), isNotReady],
+      },
+    ],
+  };
+}
 
-compareBesideEnable([succeeds, isStopped]);
+compareBesideEnable([
+  succeeds,
+  stoppedWith('cleans up', 'trap "sleep 2 || :; exit 0" TERM'),
+  stoppedWith('exits with 0', 'trap "exit 0" TERM'),
+  stoppedWith('dies', 'true'),
+]);
