@@ -28,10 +28,10 @@ dropped_wants() { # UNITS_THAT_ARE_DOWN
   done
 }
 
-# Adds to `omitted` the dropped units that these requests would start.
+# Adds to `omitted` the dropped units that these requests would start, also through a daemon whose job is still queued.
 omit_dropped_wants() { # UNITS
   [ -n "$dropped" ] || return 0
-  pulled_in=$(only "$dropped" "$(requested_with "$1")")
+  pulled_in=$(only "$dropped" "$(requested_with "$1 $(only "$daemons" "$(queued_units)")")")
   omitted=$(without '' "$omitted $pulled_in")
 }
 

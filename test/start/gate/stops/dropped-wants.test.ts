@@ -36,11 +36,20 @@ test.for<[cause: string, isLeftOut: boolean, units: Units]>([
   const watched = await Promise.all([app, postfix, sendmail].map(unit => systemd.unit(unit)));
   expect(await findDroppedWants(watched, listed, systemd), 'muster').toEqual(dropped);
 
+  expect(listLeftOutByFallback(all), 'the fallback').toEqual(dropped);
+});
+
+test('the fallback also leaves it out if the request pulls in a queued pacemaker that wants it', () => {
+  const queued = { job: { id: 20, type: 'start' }, wants: [sendmail] } as const;
+  const units: Units = { ...conflict, [pacemaker]: queued, [app]: { requires: [pacemaker] }, [sendmail]: {} };
+  expect(listLeftOutByFallback(units)).toEqual([sendmail]);
+});
+
+function listLeftOutByFallback(units: Units): string[] {
   const node = parkedNode(...listed.map(({ unit }) => `${unit} follows`));
   mkdirSync(`${node.root}/run/systemd/system`, { recursive: true });
-  showUnits(node, all);
+  showUnits(node, units);
   node.write(`/run/muster/watched.${sysinitId}`, `${sendmail}\n`);
   node.run('unpark');
-  const conflicts = node.readWrittenSetting('Conflicts').filter(unit => unit !== 'shutdown.target');
-  expect(conflicts, 'the fallback').toEqual(dropped);
-});
+  return node.readWrittenSetting('Conflicts').filter(unit => unit !== 'shutdown.target');
+}

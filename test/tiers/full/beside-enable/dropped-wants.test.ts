@@ -89,6 +89,13 @@ const wantedByDaemon: Life = {
   events: [byMuster, byFallback].map(leavesItOut),
 };
 
+/** The request for the waiting unit pulls pacemaker in while that still has its job. */
+const wantedThroughDaemon: Life = {
+  ...wantedByDaemon,
+  title: 'a dropped unit that a waiting unit wants through pacemaker',
+  site: { ...wantedByDaemon.site, 'app.service': afterCluster('Requires=pacemaker.service') },
+};
+
 const setVersion = (version: number): string =>
   `sed -i 's/version: .*/version: ${version}/' /etc/corosync/corosync.conf`;
 
@@ -110,4 +117,11 @@ const rivalOfDaemon: Life = {
   ],
 };
 
-compareBesideEnable([wantedByUnit, wantedByLateUnits, wantedByService, wantedByDaemon, rivalOfDaemon]);
+compareBesideEnable([
+  wantedByUnit,
+  wantedByLateUnits,
+  wantedByService,
+  wantedByDaemon,
+  wantedThroughDaemon,
+  rivalOfDaemon,
+]);
