@@ -58,6 +58,7 @@ follows_start=
 . ./start-units.sh
 . ./missing-requirements.sh
 . ./order-holder.sh
+. ./lost-orders.sh
 . ./crossed-stops.sh
 . ./once.sh
 . ./manual-start.sh

@@ -4,6 +4,7 @@
 # It could also have finished before its own request, and run twice.
 
 # Sets `pulled_in_by_others` to the inactive units that these pull in, and `units_to_hold` to all that the requests would start.
+# `orders_to_restore` gets the orders among those that systemd would lose.
 # What a daemon pulls in waits for muster-unpark.service, as src/start/gate/parking/order-drop-ins.ts explains.
 find_units_to_hold() { # UNITS
   other_units=$(without "$daemons" "$1")
@@ -11,6 +12,8 @@ find_units_to_hold() { # UNITS
   pulled_in_by_others=$(those_not_active "$(without "$daemons" "$dependencies")")
   # systemd cannot delay a device, and warns of such an order.
   units_to_hold=$(without '' "$other_units $(requested_with "$pulled_in_by_others" | tr ' ' '\n' | grep -v '\.device$')")
+  orders_to_restore=
+  [ -z "$pulled_in_by_others" ] || orders_to_restore=$(lost_orders "$units_to_hold")
 }
 
 while_jobs_are_held() { # COMMAND...
@@ -28,7 +31,8 @@ while_jobs_are_held() { # COMMAND...
 # The start of the units matters more than their order, so the requests also follow a full /run or a refusal.
 start_order_holder() {
   replace_file "$runtime_units/$order_holder" "$(order_holder_text)" 2>/dev/null || return 0
-  with_retries systemctl start --no-block --job-mode=fail -- "$order_holder"
+  with_retries systemctl start --no-block --job-mode=fail -- "$order_holder" || return 0
+  restore_lost_orders "$order_holder" "$orders_to_restore"
 }
 
 # The holder ends by itself if this script dies or hangs. src/system/systemd/dbus/order-holders.ts has those of muster.

@@ -1,7 +1,8 @@
-/** Requests one unit other than a daemon. The request settles its conflicts, and starts no parked unit out of order. */
+/** Requests one unit other than a daemon. The request settles its conflicts, and starts no unit out of order. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { JobRequestResult, UnitFacts } from '../../system/systemd/systemd.ts';
 import type { RunContext } from '../context/run-context.ts';
+import { restoreLostOrders } from './lost-orders.ts';
 import { requestUnitStartWithout } from './partial-start.ts';
 import { judgeServiceConflicts, stopConflictingUnits } from './stops/service-conflicts.ts';
 import { retryAsDependency } from './parking/manual-start.ts';
@@ -39,8 +40,12 @@ export async function prepareUnitRequest(
   // systemd refuses a request that would replace a job.
   const certain = due.filter(({ running, isRequired }) => isRequired && running.job === undefined);
   const conflicts = certain.map(({ running }) => running.id);
-  const againstConflicts =
-    conflicts.length > 0 ? await systemd.prepareStart(unit.id, { watched: [], conflicts }, stop.signal) : undefined;
+  using transientUnits = new DisposableStack();
+  transientUnits.use(await restoreLostOrders(unit, ports));
+  const againstConflicts = transientUnits.use(
+    conflicts.length > 0 ? await systemd.prepareStart(unit.id, { watched: [], conflicts }, stop.signal) : undefined,
+  );
+  const prepared = transientUnits.move();
 
   const requestWithout = async (without: readonly string[]): Promise<JobRequestResult> => {
     const isPartial = without.length > 0 && !without.includes(unit.id);
@@ -67,6 +72,6 @@ export async function prepareUnitRequest(
       // The start matters more than the order of the premature units, but less than a stop.
       return unwanted.length > 0 ? result : retryAsDependency(unit.id, result, systemd, stop.signal);
     },
-    [Symbol.dispose]: () => againstConflicts?.[Symbol.dispose](),
+    [Symbol.dispose]: () => prepared.dispose(),
   };
 }

@@ -68,6 +68,11 @@ export interface JobHold {
   readonly pid: number;
 }
 
+export interface JobOrder {
+  readonly earlier: string;
+  readonly later: string;
+}
+
 /** A start request that is not sent yet. Dispose of it in any case, because systemd keeps a unit for it. */
 export interface ConditionalStart extends Disposable {
   /**
@@ -182,6 +187,11 @@ export interface Systemd {
   releaseJob(job: ListedJob): Promise<SystemdRefusal | undefined>;
   /** Keeps start jobs waiting until the signal aborts, the limit is over or the process ends. */
   holdJobs(hold: JobHold, signal: AbortSignal): Promise<SystemdRefusal | undefined>;
+  /**
+   * Orders the next start jobs of these units, unless systemd refuses. Those jobs all wait until the caller disposes of
+   * the result. systemd then keeps their order without muster.
+   */
+  orderJobs(orders: readonly JobOrder[]): Promise<Disposable>;
   /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;
   /** Resets a failure and the start-limit counter. A unit that is not loaded has neither, and causes no error. */

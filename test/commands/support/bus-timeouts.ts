@@ -51,6 +51,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     stopAlone: unit => ask('stopAlone', systemd.stopAlone(unit)),
     releaseJob: job => ask('releaseJob', systemd.releaseJob(job)),
     holdJobs: (hold, signal) => ask('holdJobs', systemd.holdJobs(hold, signal)),
+    orderJobs: orders => ask('orderJobs', systemd.orderJobs(orders)),
     startAlone: unit => ask('startAlone', systemd.startAlone(unit)),
     startAloneAndFollow: unit => ask('startAloneAndFollow', systemd.startAloneAndFollow(unit)),
     startAtOnce: unit => ask('startAtOnce', systemd.startAtOnce(unit)),

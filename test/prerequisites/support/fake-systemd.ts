@@ -115,6 +115,7 @@ const others = {
   prepareStart: never,
   releaseJob: never,
   holdJobs: never,
+  orderJobs: never,
   startAlone: never,
   startAloneAndFollow: never,
   startAtOnce: never,

@@ -19,6 +19,7 @@ import {
   type StartLinks,
   type FinishedJob,
   type JobHold,
+  type JobOrder,
   type JobRequestResult,
   type Systemd,
   type SystemdJob,
@@ -164,14 +165,24 @@ export function exposeAsVirtualSystemd(
     };
   }
 
+  function addOrder({ earlier, later }: JobOrder): void {
+    const unit = unitNamed(later);
+    unit.script = { ...unit.script, after: [...(unit.script.after ?? []), earlier] };
+  }
+
   function holdJobs({ target, units, limit }: JobHold, signal: AbortSignal): Promise<SystemdRefusal | undefined> {
     const name = targetHolderName(target);
     const holder = manager.create({ name, type: 'oneshot', starts: [{ takes: limit }] });
     manager.units.set(name, holder);
-    for (const unit of units.map(unitNamed))
-      unit.script = { ...unit.script, after: [...(unit.script.after ?? []), name] };
+    for (const later of units) addOrder({ earlier: name, later });
     signal.addEventListener('abort', () => manager.requestAlone('stop', holder, true), { once: true });
     return requestAlone('start', name, false);
+  }
+
+  /** No time passes between simulated requests, so their jobs need no holder. */
+  function orderJobs(orders: readonly JobOrder[]): Promise<Disposable> {
+    orders.forEach(addOrder);
+    return Promise.resolve(new DisposableStack());
   }
 
   function follow(name: string): SystemdJob {
@@ -223,6 +234,7 @@ export function exposeAsVirtualSystemd(
     startAtOnce: name => requestAlone('start', name, true),
     releaseJob: ({ unit }) => requestAlone('start', unit, true),
     holdJobs,
+    orderJobs,
     async cancel(id) {
       await bus.ready('cancel');
       recordRequest('cancel', String(id));

@@ -7,6 +7,7 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { hasEffectiveJob, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { restoreLostOrders } from '../lost-orders.ts';
 import { startAndRepeatCrossedStops } from '../stops/crossed-stops.ts';
 import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
@@ -140,6 +141,7 @@ export async function requestPendingStarts(
     const facts = await systemd.unit(unit);
     const leftOut = await findLeftOut(facts);
     if (leftOut.includes(facts.id)) return undefined;
+    using _ = await restoreLostOrders(facts, ports);
     const { stopped, pulling, unstopped, dropped } = await readStops(unit);
     if (stopped.has(unit)) return withheld.stopped.push(entry);
     if (pulling.has(unit) && !(await canStartAlone(facts, unit, pulling))) return undefined;
@@ -155,7 +157,7 @@ export async function requestPendingStarts(
     const premature = pullsAllIn ? [] : await findPrematureUnits(facts, pending, systemd);
     const startsAlone = omitsCluster || pulling.has(unit) || [...premature, ...leftOut].length > 0;
     const start = startsAlone ? await prepareStartAlone(facts, leftOut, systemd) : () => startPlainly(unit, dropped);
-    return startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
+    return await startAndRepeatCrossedStops(start, { unstopped, daemons: daemonsAtRisk }, systemd);
   };
   const request = async (): Promise<void> => {
     const readStops = await createStopReader(listed, ports);

@@ -22,7 +22,7 @@ import {
   managerObjectPath,
   SystemdManagerClient,
 } from './manager.ts';
-import { holdJobs, releaseJob, replaceHolderJobs } from './order-holders.ts';
+import { holdJobs, orderJobs, releaseJob, replaceHolderJobs } from './order-holders.ts';
 import { BusNameWatcher, UnitStateWatcher } from './watch.ts';
 
 export type BusType = 'system' | 'user';
@@ -138,6 +138,7 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     startAtOnce: async unit => jobs.queue('StartUnit', requireUnitName(unit), 'ignore-dependencies'),
     releaseJob: async job => releaseJob(job, await order(job.unit, 'before'), { manager, jobs }),
     holdJobs: (hold, signal) => holdJobs(hold, { manager, jobs }, signal),
+    orderJobs: orders => orderJobs(orders, { manager, jobs }),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, buildManagerCall('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {

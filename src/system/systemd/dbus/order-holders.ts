@@ -1,7 +1,7 @@
 /** systemd orders only jobs. Where it would lose an order, a transient unit holds the later jobs back. */
 import { logError } from '../../../lib/debug-log.ts';
 import { orderHolderPrefix, targetHolderName } from '../../muster-units.ts';
-import { SystemdError, type JobHold, type ListedJob, type SystemdRefusal } from '../systemd.ts';
+import { SystemdError, type JobHold, type JobOrder, type ListedJob, type SystemdRefusal } from '../systemd.ts';
 import { toVariant } from './connection.ts';
 import type { SystemdJobTracker } from './jobs.ts';
 import { buildManagerCall, type SystemdManagerClient } from './manager.ts';
@@ -14,6 +14,7 @@ interface Bus {
 interface Holder {
   readonly unit: string;
   readonly description: string;
+  readonly earlierUnits?: readonly string[];
   readonly laterUnits: readonly string[];
   /** A script and its arguments. muster stops the unit, so the script matters only if muster cannot. */
   readonly script: readonly [string, ...string[]];
@@ -64,9 +65,30 @@ export async function holdJobs(
   return undefined;
 }
 
+/** The jobs wait at most this long for a request that muster fails to send. */
+const requestLimitSeconds = 30;
+
+/** Each order is a job between the two others. One more holder keeps those jobs queued until the others are there. */
+export async function orderJobs(orders: readonly JobOrder[], { manager, jobs }: Bus): Promise<Disposable> {
+  const first = `${orderHolderPrefix}request-${process.hrtime.bigint()}.service`;
+  const laterUnits = orders.map(({ earlier }) => earlier);
+  const script = [waitForEndOfProcess, String(process.pid), String(requestLimitSeconds)] as const;
+  await startHolder({ unit: first, description: 'Wait for a request (muster)', laterUnits, script }, manager);
+
+  for (const { earlier, later } of orders) {
+    const unit = `${orderHolderPrefix}${process.hrtime.bigint()}-${earlier}.service`;
+    const description = `Wait for the start of ${earlier} (muster)`;
+    await startHolder(
+      { unit, description, earlierUnits: [first, earlier], laterUnits: [later], script: [':'] },
+      manager,
+    );
+  }
+  return { [Symbol.dispose]: () => void jobs.queue('StopUnit', first, 'ignore-dependencies').catch(logError) };
+}
+
 const holderJobPattern = new RegExp(`^${orderHolderPrefix}\\d+-(.+)\\.service/start$`);
 
-/** Shows the released job in the place of its holder. An older systemd lists both, and a holder that stops is no obstacle. */
+/** Shows the awaited job in the place of its holder. An older systemd lists both, and a holder that stops is no obstacle. */
 export function replaceHolderJobs(jobs: readonly string[]): string[] {
   const shown = jobs.map(job => job.replace(holderJobPattern, '$1/start'));
   return [...new Set(shown)].filter(job => !job.startsWith(orderHolderPrefix));
@@ -90,7 +112,7 @@ async function startHolder(holder: Holder, manager: SystemdManagerClient): Promi
   }
 }
 
-function describeHolder({ description, laterUnits, script: [script, ...args] }: Holder): unknown[] {
+function describeHolder({ description, earlierUnits = [], laterUnits, script: [script, ...args] }: Holder): unknown[] {
   const command = ['/bin/sh', '-c', script, 'sh', ...args];
   // The signal of muster's stop would fail a oneshot.
   const ignoresFailure = true;
@@ -98,6 +120,7 @@ function describeHolder({ description, laterUnits, script: [script, ...args] }: 
     ['Description', toVariant('s', description)],
     ['DefaultDependencies', toVariant('b', false)],
     ['Conflicts', toVariant('as', ['shutdown.target'])],
+    ['After', toVariant('as', earlierUnits)],
     ['Before', toVariant('as', laterUnits)],
     ['Type', toVariant('s', 'oneshot')],
     ['ExecStart', toVariant('a(sasb)', [['/bin/sh', command, ignoresFailure]])],

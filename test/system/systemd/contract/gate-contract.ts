@@ -148,6 +148,21 @@ export function describeGate(open: () => Promise<World>): void {
       expect((await world.wait(held.ended)).result).toBe('done');
     });
 
+    it('orders two jobs that have no order of their own', async () => {
+      await load({ ...behind, after: [] });
+      const order = await world.wait(world.systemd.orderJobs([{ earlier: gate, later: daemon }]));
+      await jobOf(world, gate);
+      const later = await jobOf(world, daemon);
+      order[Symbol.dispose]();
+      await untilState(world, gate, state => state.activeState === 'activating');
+      await world.daemonReload();
+      expect(await stateOf(daemon)).toBe('inactive start');
+      expect(await world.wait(world.systemd.jobsBefore(later.id))).toEqual([`${gate}/start`]);
+
+      await world.wait(world.systemd.stopAlone(gate));
+      expect((await world.wait(later.ended)).result).toBe('done');
+    });
+
     it('pulls nothing in at a start at once', async () => {
       await load();
       await world.wait(world.systemd.startAtOnce(app));

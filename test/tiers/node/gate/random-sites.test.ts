@@ -10,11 +10,12 @@ import { chooseSeeds, playInParallel, reportFailedSeed } from '../support/seeds.
  * They have a unit that refuses requests, a conflict, a failed requirement, a first service that pacemaker pulls in, and
  * a stop of a service that has started ahead of its turn. The others have a partial start, sockets with an alias,
  * a helper behind a service with `requires`, and a provider of the ring address. In the next three, muster cannot run.
- * The three after those have a prelude. In the last two, a unit requires a later one, which wants a stopped one.
+ * The three after those have a prelude. In the next two, a unit requires a later one, which wants a stopped one.
+ * In the last one, only a target orders a service after its failed requirement.
  */
 const fixedSeeds = [
   1084, 3042, 3109, 592107829, 901682, 5016879, 7100123, 8400788, 9306708, 9200124, 11000016, 11000185, 23000001,
-  22000457, 24000020, 20000012, 79091813, 79091878,
+  22000457, 24000020, 20000012, 79091813, 79091878, 293326397,
 ];
 const seeds = chooseSeeds('MUSTER_SITES', fixedSeeds);
 

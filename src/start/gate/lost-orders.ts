@@ -1,0 +1,89 @@
+/**
+ * An order through another unit, such as local-fs.target, holds only while that unit has a job. A later request would
+ * start a unit beside a requirement that is down, so muster gives it that order back. units/muster-fallback/lost-orders.sh
+ * does the same for direct requirements.
+ */
+import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
+import { walkBreadthFirst } from '../../lib/graph.ts';
+import { gateUnit, generatedDropInPath, isMusterUnit } from '../../system/muster-units.ts';
+import type { Ports } from '../../system/ports.ts';
+import { isUp, type JobOrder, type UnitFacts } from '../../system/systemd/systemd.ts';
+import {
+  createCachedUnitReader,
+  findReachableUnits,
+  listPulledInUnits,
+  type UnitFactsReader,
+} from '../../system/systemd/unit-graph.ts';
+import { findUnitsAheadOnlyByMuster } from './added-orders.ts';
+import { listUnitsStartedWith } from './stops/stop-markers.ts';
+
+type OrderPorts = Pick<Ports, 'files' | 'systemd'>;
+
+const listRequired = ({ requires, bindsTo }: UnitFacts): string[] => [...requires, ...bindsTo];
+
+/** Call this before the request for the unit, and dispose of the result after it. */
+export async function restoreLostOrders(unit: UnitFacts, ports: OrderPorts): Promise<Disposable | undefined> {
+  const orders = await findLostOrders(unit, ports);
+  return orders.length === 0 ? undefined : ports.systemd.orderJobs(orders);
+}
+
+export async function findLostOrders(root: UnitFacts, ports: OrderPorts): Promise<JobOrder[]> {
+  // Most units need no query, and there may be hundreds of them.
+  const isOrdered = listRequired(root).every(name => root.after.includes(name));
+  if (isOrdered && listUnitsStartedWith(root).length === 0) return [];
+
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const starting = await findStartingUnits(root.id, readUnit);
+  const names = new Set(starting.map(({ id }) => id));
+  const followAmongStarting = (unit: string, next: (facts: UnitFacts) => readonly string[]) =>
+    findReachableUnits([unit], readUnit, facts => next(facts).filter(name => names.has(name)));
+
+  const withoutJob = starting.filter(({ job }) => job === undefined);
+  return flatMapAsync(withoutJob, async ({ id: later }) => {
+    const required = await followAmongStarting(later, listRequired);
+    const unordered = required.difference(await followAmongStarting(later, ({ after }) => after));
+    if (unordered.size === 0) return [];
+
+    const lost = unordered.intersection(await findUnitsAheadAtBoot(later, readUnit, ports));
+    return flatMapAsync([...lost], async earlier => {
+      const order = { earlier, later };
+      return (await wouldBlock(order, readUnit)) ? [] : [order];
+    });
+  });
+}
+
+/** Returns the units that have a start job after the request. The daemons get requests of their own. */
+async function findStartingUnits(root: string, readUnit: UnitFactsReader): Promise<UnitFacts[]> {
+  const starts = (facts: UnitFacts): boolean =>
+    !isUp(facts) && !isMusterUnit(facts.id) && !clusterDaemonUnits.includes(facts.id);
+  const pulledIn = await findReachableUnits([root], readUnit, facts =>
+    starts(facts) && facts.job === undefined ? listPulledInUnits(facts) : [],
+  );
+  return (await Promise.all([...pulledIn].map(readUnit))).filter(starts);
+}
+
+/** Follows the orders that an enabled node has too, through the units that this boot has started. */
+async function findUnitsAheadAtBoot(
+  unit: string,
+  readUnit: UnitFactsReader,
+  ports: OrderPorts,
+): Promise<ReadonlySet<string>> {
+  const listEarlier = async (name: string): Promise<string[]> => {
+    const facts = await readUnit(name);
+    const passesOrderOn = name === unit || isUp(facts) || facts.conditionAt > 0;
+    if (!passesOrderOn || isMusterUnit(name)) return [];
+    const hasDropIn = facts.dropInPaths.includes(generatedDropInPath(name));
+    const added = hasDropIn ? await findUnitsAheadOnlyByMuster(name, ports) : [];
+    return facts.after.filter(earlier => !added.includes(earlier));
+  };
+  const paths = await walkBreadthFirst([unit], level => Promise.all(level.map(listEarlier)));
+  return new Set(paths.keys());
+}
+
+/** True if the earlier unit waits for the shut gate, or for the later unit, as in an ordering cycle. */
+async function wouldBlock({ earlier, later }: JobOrder, readUnit: UnitFactsReader): Promise<boolean> {
+  const ahead = await findReachableUnits([earlier], readUnit, ({ after }) => after);
+  if (ahead.has(later)) return true;
+  return ahead.has(gateUnit) && (await readUnit(gateUnit)).job !== undefined;
+}

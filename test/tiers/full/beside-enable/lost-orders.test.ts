@@ -1,0 +1,135 @@
+/** At boot, a target passes on the order after a requirement. It no longer does at a later request. */
+import { activeBefore, endsReady, hasState, neverStarts } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { breakMuster, repairMuster } from '../../lab/support/beside-enable/fault-steps.ts';
+import {
+  boot,
+  bootAndPark,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  withMuster,
+  type Event,
+  type Life,
+  type Step,
+} from '../../lab/support/beside-enable/life.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const services = (list: string): string => `${parksSoon}services: [${list}]\n`;
+const afterTarget = ['After=storage.target', 'Requires=volume.service'];
+
+function storageThatRuns(start: string): Record<string, string> {
+  return unitFiles({
+    'storage.target': '[Unit]\nWants=volume.service\nAfter=volume.service\n[Install]\nWantedBy=multi-user.target\n',
+    'volume.service': oneshot({ start, install: '' }),
+  });
+}
+
+const keepsFailing: Life = {
+  ...onDummies,
+  title: 'a service whose requirement keeps failing',
+  config: services('corosync, pacemaker, app'),
+  site: { 'app.service': oneshot({ unit: ['After=pacemaker.service', ...afterTarget] }) },
+  files: storageThatRuns('sleep 0.5; false'),
+  arrange: 'systemctl enable storage.target',
+  events: [
+    { title: 'stays down', steps: [boot], wanted: 'up', checks: [neverStarts('app.service')] },
+    {
+      title: 'stays down after parking',
+      steps: [...bootAndPark, sanReturns],
+      wanted: 'up',
+      checks: [neverStarts('app.service')],
+    },
+  ],
+};
+
+const comesFirst: Life = {
+  ...keepsFailing,
+  title: 'such a service before corosync',
+  config: services('{ unit: app, required: false }, corosync, pacemaker'),
+  site: { 'app.service': oneshot({ unit: afterTarget }) },
+};
+
+const isPulledIn: Life = {
+  ...keepsFailing,
+  title: 'such a unit that a service requires',
+  config: services('corosync, pacemaker, web'),
+  site: {
+    ...keepsFailing.site,
+    'web.service': oneshot({ unit: ['Requires=app.service', 'After=app.service'] }),
+  },
+};
+
+const failAfterParking: readonly Step[] = [
+  repairMuster,
+  'rm -f /srv/san',
+  boot,
+  withMuster(until('test -e /run/muster/unpark && [ -z "$(systemctl show -P Job app)" ]')),
+  'touch /run/fail',
+  until('systemctl -q is-active multi-user.target'),
+];
+
+function staysDownIf(title: string, step: Step): Event {
+  return { title, steps: [...failAfterParking, step], wanted: 'up', checks: [neverStarts('app.service')] };
+}
+
+const isParked: Life = {
+  ...keepsFailing,
+  title: 'a parked unit whose requirement fails',
+  config: parksSoon,
+  files: storageThatRuns(`${until('test -e /run/fail')}; sleep 1; false`),
+  events: [
+    staysDownIf('stays down if muster starts the cluster', sanReturns),
+    staysDownIf('stays down if a person does', 'systemctl start pacemaker'),
+    { ...staysDownIf('stays down if the fallback does', breakMuster), fallsBack: true },
+  ],
+};
+
+const isParkedAfterService: Life = {
+  ...isParked,
+  title: 'such a unit after a service',
+  config: services('corosync, pacemaker, agent'),
+  site: {
+    'agent.service': oneshot({ unit: ['After=pacemaker.service'] }),
+    'app.service': oneshot({ unit: ['After=agent.service', ...afterTarget] }),
+  },
+  events: isParked.events.slice(0, 1),
+};
+
+/** The enabled node makes no second attempt, so the service is none of the units that both nodes compare. */
+const failsOnce: Life = {
+  ...keepsFailing,
+  title: 'a service whose requirement fails once',
+  site: {},
+  files: {
+    ...storageThatRuns('sleep 1; ! mkdir /run/tried'),
+    ...unitFiles(keepsFailing.site ?? {}),
+  },
+  arrange: 'systemctl enable storage.target app.service',
+  events: [
+    {
+      title: 'starts after it',
+      steps: [boot],
+      wanted: 'up',
+      checks: [endsReady, hasState('app.service', 'active'), activeBefore('volume', 'app')],
+    },
+  ],
+};
+
+const comesFirstAndFailsOnce: Life = {
+  ...failsOnce,
+  title: 'such a service before corosync, whose requirement fails once',
+  config: services('app, corosync, pacemaker'),
+  files: { ...failsOnce.files, ...unitFiles(comesFirst.site ?? {}) },
+};
+
+compareBesideEnable([
+  keepsFailing,
+  comesFirst,
+  isPulledIn,
+  isParked,
+  isParkedAfterService,
+  failsOnce,
+  comesFirstAndFailsOnce,
+]);
