@@ -35,7 +35,7 @@ ordered_at_boot_after() { # UNITS
 }
 
 those_started() { # UNITS
-  show_each ActiveState,ConditionTimestampMonotonic "$1" | sed -nE '/=active|Monotonic=[1-9]/ s/ .*//p'
+  show_each ActiveState,ConditionTimestampMonotonic "$1" | sed -nE '/=(active|[1-9])/ s/ .*//p'
 }
 
 # Each order is the job of a target, which waits for the holder until the other jobs are queued. Its file stays, because

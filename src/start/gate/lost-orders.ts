@@ -1,9 +1,10 @@
 /**
  * An order through another unit, such as local-fs.target, holds only while that unit has a job. A later request would
  * start a unit beside a requirement that is down, so muster gives it that order back. units/muster-fallback/lost-orders.sh
- * does the same for direct requirements.
+ * does the same for the direct requirements of units other than the daemons.
  */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { walkBreadthFirst } from '../../lib/graph.ts';
 import { gateUnit, generatedDropInPath, isMusterUnit } from '../../system/muster-units.ts';
@@ -16,11 +17,16 @@ import {
   type UnitFactsReader,
 } from '../../system/systemd/unit-graph.ts';
 import { findUnitsAheadOnlyByMuster } from './added-orders.ts';
-import { listUnitsStartedWith } from './stops/stop-markers.ts';
+import { listUnitsRequestedWith } from './stops/stop-markers.ts';
 
 type OrderPorts = Pick<Ports, 'files' | 'systemd'>;
 
-const listRequired = ({ requires, bindsTo }: UnitFacts): string[] => [...requires, ...bindsTo];
+const sbdUnits = [...sbdUnitByDaemon.values()];
+
+/** corosync requires sbd without an order on purpose, so its start need not wait for a search. */
+function listRequired({ requires, bindsTo }: UnitFacts): string[] {
+  return [...requires, ...bindsTo].filter(unit => !sbdUnits.includes(unit));
+}
 
 /** Call this before the request for the unit, and dispose of the result after it. */
 export async function restoreLostOrders(unit: UnitFacts, ports: OrderPorts): Promise<Disposable | undefined> {
@@ -31,7 +37,7 @@ export async function restoreLostOrders(unit: UnitFacts, ports: OrderPorts): Pro
 export async function findLostOrders(root: UnitFacts, ports: OrderPorts): Promise<JobOrder[]> {
   // Most units need no query, and there may be hundreds of them.
   const isOrdered = listRequired(root).every(name => root.after.includes(name));
-  if (isOrdered && listUnitsStartedWith(root).length === 0) return [];
+  if (isOrdered && listUnitsRequestedWith(root).length === 0) return [];
 
   const readUnit = createCachedUnitReader(ports.systemd);
   const starting = await findStartingUnits(root.id, readUnit);
@@ -53,10 +59,10 @@ export async function findLostOrders(root: UnitFacts, ports: OrderPorts): Promis
   });
 }
 
-/** Returns the units that have a start job after the request. The daemons get requests of their own. */
+/** Returns the units that have a start job after the request. Only the request for a daemon starts a daemon. */
 async function findStartingUnits(root: string, readUnit: UnitFactsReader): Promise<UnitFacts[]> {
-  const starts = (facts: UnitFacts): boolean =>
-    !isUp(facts) && !isMusterUnit(facts.id) && !clusterDaemonUnits.includes(facts.id);
+  const leftOut = clusterDaemonUnits.includes(root) ? [] : clusterDaemonUnits;
+  const starts = (facts: UnitFacts): boolean => !isUp(facts) && !isMusterUnit(facts.id) && !leftOut.includes(facts.id);
   const pulledIn = await findReachableUnits([root], readUnit, facts =>
     starts(facts) && facts.job === undefined ? listPulledInUnits(facts) : [],
   );

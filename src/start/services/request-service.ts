@@ -17,6 +17,7 @@ import {
   type RunContext,
 } from '../context/run-context.ts';
 import type { BootJobQueue } from '../gate/boot-job-queue.ts';
+import { restoreLostOrders } from '../gate/lost-orders.ts';
 import { runWithManualStartAllowed } from '../gate/parking/manual-start.ts';
 import { listDispensableServices } from '../gate/unit-ids.ts';
 import { prepareUnitRequest } from '../gate/unit-request.ts';
@@ -67,10 +68,25 @@ export async function requestServiceStart(
   // The units that skip finished oneshots would themselves wait behind a shut gate.
   if (!isDaemon && !isGateShut(context) && gate && continuesBoot(context, request.unit, gate))
     return requestParkedService(context, request, gate);
-  if (!isDaemon || !gate || !mayDaemonRepeatOneshots(context)) return requestNewJob(context, request, gate);
+  return isDaemon && gate ? requestDaemon(context, request, gate) : requestNewJob(context, request, gate);
+}
+
+async function requestDaemon(
+  context: RunContext,
+  request: ServiceRequest,
+  gate: BootGate,
+): Promise<ServiceRequestResult> {
+  const { ports } = context;
+  const requestJob = async (): Promise<ServiceRequestResult> => {
+    // A start by hand has no order of the boot to keep, and must not wait for that search.
+    const replacesJobOfBoot = isBootRun(context) || gate.queue.hasWaitedAtBoot(request.unit);
+    using _ = replacesJobOfBoot ? await restoreLostOrders(await ports.systemd.unit(request.unit), ports) : undefined;
+    return await requestNewJob(context, request, gate);
+  };
+  if (!mayDaemonRepeatOneshots(context)) return requestJob();
 
   const target = { daemon: request.unit, firstRunAt: gate.queue.bootWait.firstInvocationAt };
-  return requestWithoutRecentOneshots(context, target, () => requestNewJob(context, request, gate));
+  return requestWithoutRecentOneshots(context, target, requestJob);
 }
 
 async function requestNewJob(

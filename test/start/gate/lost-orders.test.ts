@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { lateBy, waitsForData, type Boot } from './support/boot.ts';
 
@@ -46,4 +46,14 @@ test.for<[string, VirtualUnit[]]>([
   const node = await lateBy(10_000, { file: waitsForData('services: [corosync, pacemaker, app]'), enabled, units });
   await node.run('up');
   expect(node.startsOf(app.name)).toHaveLength(1);
+});
+
+test.for([
+  { works: 'never', starts: [failure], order: [] },
+  { works: 'at the second attempt', starts: [failure, { takes: 2000 }], order: [volume.name, corosync] },
+])('corosync keeps such an order after a requirement that works $works', async ({ starts, order }) => {
+  const daemons = { corosync: { requires: [volume.name], after: [storage.name] } };
+  const node = await lateBy(10_000, { enabled: [{ ...volume, starts }, storage], daemons });
+  await node.run('up');
+  expect(node.started().filter(unit => unit === volume.name || unit === corosync)).toEqual(order);
 });

@@ -124,6 +124,32 @@ const comesFirstAndFailsOnce: Life = {
   files: { ...failsOnce.files, ...unitFiles(comesFirst.site ?? {}) },
 };
 
+const corosyncAfterTarget = unitFiles({ 'corosync.service.d/storage.conf': `[Unit]\n${afterTarget.join('\n')}\n` });
+
+const daemonStaysDown: Life = {
+  ...keepsFailing,
+  title: 'a daemon whose requirement keeps failing',
+  config: parksSoon,
+  site: {},
+  files: { ...keepsFailing.files, ...corosyncAfterTarget },
+  events: [{ title: 'stays down', steps: [boot], wanted: 'down', checks: [neverStarts('corosync.service')] }],
+};
+
+const daemonStartsLater: Life = {
+  ...daemonStaysDown,
+  title: 'a daemon whose requirement fails once',
+  files: { ...failsOnce.files, ...corosyncAfterTarget },
+  events: [
+    {
+      title: 'starts after it',
+      steps: [boot],
+      wanted: 'up',
+      plain: 'down',
+      checks: [endsReady, activeBefore('volume', 'corosync')],
+    },
+  ],
+};
+
 compareBesideEnable([
   keepsFailing,
   comesFirst,
@@ -132,4 +158,6 @@ compareBesideEnable([
   isParkedAfterService,
   failsOnce,
   comesFirstAndFailsOnce,
+  daemonStaysDown,
+  daemonStartsLater,
 ]);
