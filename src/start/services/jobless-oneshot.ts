@@ -2,7 +2,6 @@
  * systemd fails the job of a unit if a requirement fails, but does not end a start that has begun. That happens with
  * Requires= without After=. Another attempt would then repeat a oneshot that has succeeded.
  */
-import type { Service } from '../../config/config.ts';
 import { createAbortScope } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { readLoggedEnd } from '../../system/systemd/logged-finish.ts';
@@ -15,8 +14,10 @@ import {
 } from '../../system/systemd/systemd.ts';
 import type { RunContext } from '../context/run-context.ts';
 import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
-import { readStartLimit } from './start-limit.ts';
+import { mayExceedStartLimit, readStartLimit, type LimitedStart } from './start-limit.ts';
 import { waitForUnitState } from './unit-wait.ts';
+
+const limitCheckIntervalMs: Milliseconds = 10_000;
 
 /**
  * Waits for such a oneshot, and returns the result that its job would have had after a success or a stop. Returns
@@ -24,7 +25,7 @@ import { waitForUnitState } from './unit-wait.ts';
  */
 export async function followJoblessOneshot(
   context: RunContext,
-  service: Service,
+  start: LimitedStart,
   end: FinishedJob,
   requestedAt: Milliseconds,
 ): Promise<FinishedJob | undefined> {
@@ -32,10 +33,10 @@ export async function followJoblessOneshot(
   const hasBegun = isRunning(end.unit) || end.unit.inactiveExitAt > requestedAt;
   if (!hasBegun) return end;
 
-  const ending = await waitForEnd(context, service);
+  const ending = await waitForEnd(context, start);
   if (ending === undefined) return undefined;
   const { systemd } = context.ports;
-  const unit = await systemd.details(service.unit);
+  const unit = await systemd.details(start.service.unit);
   // A script may exit with 0 when somebody stops it, although it has not done its work.
   if (ending === 'stopped' || (await isStopLogged(context, unit))) return { result: 'canceled', unit };
   const hasSucceeded = isUp(unit) || (await isFinishedOneshot(unit, systemd));
@@ -43,8 +44,8 @@ export async function followJoblessOneshot(
 }
 
 /** A quick stop shows only in a signal, which lacks the type of the job. So that job is a stop unless a query says otherwise. */
-async function waitForEnd(context: RunContext, service: Service): Promise<'stopped' | 'ended' | undefined> {
-  const { unit } = service;
+async function waitForEnd(context: RunContext, start: LimitedStart): Promise<'stopped' | 'ended' | undefined> {
+  const { unit } = start.service;
   const endingJobs = new Set<number>();
   const otherJobs = new Set<number>();
   using listening = createAbortScope();
@@ -57,8 +58,11 @@ async function waitForEnd(context: RunContext, service: Service): Promise<'stopp
     return isRunning(state);
   };
 
-  const deadlineAt = context.ports.clock.now() + (await readStartLimit(context, service)).limit;
-  const state = await waitForUnitState(context, { unit, waitsWhile, deadlineAt }, context.stop.signal);
+  const waitFor = (limit: Milliseconds): Promise<UnitState | undefined> =>
+    waitForUnitState(context, { unit, waitsWhile, deadlineAt: context.ports.clock.now() + limit }, context.stop.signal);
+
+  let state = await waitFor((await readStartLimit(context, start.service)).limit);
+  while (state === undefined && mayExceedStartLimit(context, start)) state = await waitFor(limitCheckIntervalMs);
   if (state === undefined) return undefined;
   return isBeingStopped(state) || !endingJobs.isSubsetOf(otherJobs) ? 'stopped' : 'ended';
 }

@@ -1,6 +1,5 @@
 /** Requests one start job, waits for it, and decides on its result. */
 import { corosync, pacemaker } from '../../cluster/unit-names.ts';
-import type { Service } from '../../config/config.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
@@ -34,7 +33,13 @@ import { watchRequestsOf } from '../gate/requested-services.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 import { followJoblessOneshot } from './jobless-oneshot.ts';
-import { mayExceedStartLimit, readStartLimit, startGraceMs, type StartLimit } from './start-limit.ts';
+import {
+  mayExceedStartLimit,
+  readStartLimit,
+  startGraceMs,
+  type LimitedStart,
+  type StartLimit,
+} from './start-limit.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `RunStoppedError` synchronously. Await
@@ -147,11 +152,8 @@ const cancelTimeoutMs: Milliseconds = 2000;
  */
 const pingIntervalMs: Milliseconds = 10_000;
 
-export interface StartAttempt {
-  readonly service: Service;
+export interface StartAttempt extends LimitedStart {
   readonly attempt: number;
-  /** True once somebody has stopped the cluster that waits for this start. */
-  readonly isHeld: boolean;
   /**
    * How much longer muster lets this service's start job wait in systemd's queue. All attempts to start the service
    * share this time.
@@ -193,7 +195,7 @@ export async function waitForStartJob(
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
   const end = await waitWhileRunning(context, start, job);
   if (end.result === 'lost') return await inferJobEnd(context, end, requestedAt);
-  const followed = await followJoblessOneshot(context, start.service, end, requestedAt);
+  const followed = await followJoblessOneshot(context, start, end, requestedAt);
   return followed ?? (await describeStartTimeout(context, unit, await readStartLimit(context, start.service)));
 }
 
@@ -203,8 +205,11 @@ async function waitWhileRunning(context: RunContext, start: StartAttempt, job: S
   const { unit } = service;
   const startLimit = await readStartLimit(context, service);
   let isJobGone = false;
-  const isUnlimited = (): boolean => !start.isHeld && mayExceedStartLimit(context, service);
-  for (let remainingMs = startLimit.limit; remainingMs > 0 || isUnlimited(); remainingMs -= pingIntervalMs) {
+  for (
+    let remainingMs = startLimit.limit;
+    remainingMs > 0 || mayExceedStartLimit(context, start);
+    remainingMs -= pingIntervalMs
+  ) {
     const stepMs = remainingMs > 0 ? Math.min(remainingMs, pingIntervalMs) : pingIntervalMs;
     const result = await withTimeout(job.ended, stepMs, clock, context.stop.signal);
     if (result !== timedOut) return result;

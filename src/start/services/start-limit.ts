@@ -26,6 +26,12 @@ export interface StartLimit {
   readonly outcome: 'failed' | 'late';
 }
 
+export interface LimitedStart {
+  readonly service: Service;
+  /** True once somebody has stopped the cluster that waits for this start. */
+  readonly isHeld: boolean;
+}
+
 export async function readStartLimit(context: RunContext, service: Service): Promise<StartLimit> {
   const { unit, required, startTimeout } = service;
   if (startTimeout !== undefined) return describeLimit(startTimeout, 'startTimeout', 'failed');
@@ -40,11 +46,10 @@ export async function readStartLimit(context: RunContext, service: Service): Pro
 }
 
 /** A boot gives up no start that systemd still runs, for as long as the cluster waits for it. */
-export function mayExceedStartLimit(context: RunContext, service: Service): boolean {
+export function mayExceedStartLimit(context: RunContext, { service, isHeld }: LimitedStart): boolean {
   const { config, progress } = context;
   const { unit, required, evenIfHeld, startTimeout } = service;
-  const isOfBoot = isBootRun(context) || progress.hasTakenOverBoot;
-  if (!isOfBoot || !required || startTimeout !== undefined) return false;
+  if (isHeld || !isOfBoot(context) || !required || startTimeout !== undefined) return false;
   if (clusterDaemonUnits.includes(unit)) return true;
   if (evenIfHeld || isBootWithRunningDaemons(context)) return false;
   if (comesBeforeDaemons(unit, config)) return true;
@@ -54,6 +59,10 @@ export function mayExceedStartLimit(context: RunContext, service: Service): bool
   // corosync must not vote alone for ever because of a service that pacemaker would not wait for on an enabled node.
   const manager = progress.unitFacts.get(getResourceManagerUnit(config));
   return manager?.after.includes(getServiceId(context, unit)) === true;
+}
+
+function isOfBoot(context: RunContext): boolean {
+  return isBootRun(context) || context.progress.hasTakenOverBoot;
 }
 
 function describeLimit(limit: Milliseconds, reason: string, outcome: StartLimit['outcome']): StartLimit {

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { node } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { formatLoggedEnd } from '../../system/systemd/support/logged-ends.ts';
+import { lateBy, waitsForData } from '../gate/support/boot.ts';
 
 const helper: VirtualUnit = {
   name: 'helper.service',
@@ -56,4 +58,12 @@ test.for([
   const machine = node({ file, units: [helper, importer] });
   machine.world.journal = formatLoggedEnd('stopped', stoppedAt);
   expect((await machine.run('up')).code).toBe(code);
+});
+
+test('at boot, the cluster waits for such a oneshot for as long as it runs', async () => {
+  const slow = { ...importer, starts: [{ takes: 3_000_000 }] };
+  const services = waitsForData('services: [import, corosync, pacemaker]');
+  const machine = await lateBy(10_000, { file: services, units: [helper, slow] });
+  expect((await machine.run('up')).code).toBe(0);
+  expect(machine.startsOf(pacemaker)[0]).toBeGreaterThan(3_000_000);
 });
