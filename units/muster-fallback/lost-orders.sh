@@ -1,17 +1,16 @@
 # Orders a unit after its requirement if a reached target no longer does. src/start/gate/lost-orders.ts explains why.
 
-# Prints `EARLIER LATER...` for each of the units that others among them have to wait for.
+# Prints `EARLIER LATER` for each order among the units that their requests would lose.
 lost_orders() { # UNITS
   unordered=$(unordered_requirements "$1")
-  requirements=$(without '' "$(printf '%s\n' "$unordered" | sed 's/ .*//')")
-  # One search for all of them usually shows that the others are not needed, and corosync may be waiting.
-  [ -n "$(only "$(ordered_at_boot_after "$requirements")" "$unordered")" ] || return 0
-  for requirement in $requirements; do
-    requirers=$(printf '%s\n' "$unordered" | while read -r earlier_unit later; do
-      [ "$earlier_unit" != "$requirement" ] || printf '%s\n' "$later"
-    done)
-    later_units=$(only "$(ordered_at_boot_after "$requirement")" "$requirers")
-    [ -z "$later_units" ] || printf '%s\n' "$requirement $later_units"
+  [ -n "$unordered" ] || return 0
+  # corosync may be waiting, so one search for all requirements first rules most units out.
+  candidates=$(ordered_at_boot_after "$(printf '%s\n' "$unordered" | sed 's/ .*//')")
+  printf '%s\n' "$unordered" | while read -r requirement requirer; do
+    has_word "$candidates" "$requirer" || continue
+    has_word "$(ordered_at_boot_after "$requirement")" "$requirer" || continue
+    # systemd would refuse the request for an ordering cycle.
+    has_word "$(reach "$requirer" Before)" "$requirement" || printf '%s\n' "$requirement $requirer"
   done
 }
 
@@ -43,14 +42,14 @@ those_started() { # UNITS
 restore_lost_orders() { # HOLDER ORDERS
   [ -n "$2" ] || return 0
   order_count=0
-  printf '%s\n' "$2" | while read -r earlier_unit later_units; do
+  printf '%s\n' "$2" | while read -r earlier_unit later_unit; do
     order_target=${1%.service}-$((order_count += 1)).target
-    replace_file "$runtime_units/$order_target" "$(order_target_text "$1" "$earlier_unit" "$later_units")" 2>/dev/null || continue
+    replace_file "$runtime_units/$order_target" "$(order_target_text "$1" "$earlier_unit" "$later_unit")" 2>/dev/null || continue
     with_retries systemctl start --no-block --job-mode=fail -- "$order_target"
   done
 }
 
-order_target_text() { # HOLDER EARLIER LATER_UNITS
+order_target_text() { # HOLDER EARLIER LATER
   printf '%s\n' '[Unit]' "Description=Wait for the start of $2 (muster)" "After=$1 $2" "Before=$3" \
     DefaultDependencies=no StopWhenUnneeded=yes IgnoreOnIsolate=yes
 }

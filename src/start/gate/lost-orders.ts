@@ -49,12 +49,10 @@ export async function findLostOrders(root: UnitFacts, ports: OrderPorts): Promis
   return flatMapAsync(withoutJob, async ({ id: later }) => {
     const required = await followAmongStarting(later, listRequired);
     const unordered = required.difference(await followAmongStarting(later, ({ after }) => after));
-    if (unordered.size === 0) return [];
-
-    const lost = unordered.intersection(await findUnitsAheadAtBoot(later, readUnit, ports));
-    return flatMapAsync([...lost], async earlier => {
+    return flatMapAsync([...unordered], async earlier => {
       const order = { earlier, later };
-      return (await wouldBlock(order, readUnit)) ? [] : [order];
+      const isLost = await wasOrderAtBoot(order, readUnit, ports);
+      return isLost && !(await wouldBlock(order, readUnit)) ? [order] : [];
     });
   });
 }
@@ -69,22 +67,26 @@ async function findStartingUnits(root: string, readUnit: UnitFactsReader): Promi
   return (await Promise.all([...pulledIn].map(readUnit))).filter(starts);
 }
 
-/** Follows the orders that an enabled node has too, through the units that this boot has started. */
-async function findUnitsAheadAtBoot(
-  unit: string,
+/**
+ * Follows the orders that an enabled node has too, through the units that this boot has started. It begins at the
+ * earlier unit, because most of the boot comes before the later one.
+ */
+async function wasOrderAtBoot(
+  { earlier, later }: JobOrder,
   readUnit: UnitFactsReader,
   ports: OrderPorts,
-): Promise<ReadonlySet<string>> {
-  const listEarlier = async (name: string): Promise<string[]> => {
-    const facts = await readUnit(name);
-    const passesOrderOn = name === unit || isUp(facts) || facts.conditionAt > 0;
-    if (!passesOrderOn || isMusterUnit(name)) return [];
-    const hasDropIn = facts.dropInPaths.includes(generatedDropInPath(name));
-    const added = hasDropIn ? await findUnitsAheadOnlyByMuster(name, ports) : [];
-    return facts.after.filter(earlier => !added.includes(earlier));
+): Promise<boolean> {
+  const isAddedByMuster = async (first: string, second: string): Promise<boolean> => {
+    const hasDropIn = (await readUnit(second)).dropInPaths.includes(generatedDropInPath(second));
+    return hasDropIn && (await findUnitsAheadOnlyByMuster(second, ports)).includes(first);
   };
-  const paths = await walkBreadthFirst([unit], level => Promise.all(level.map(listEarlier)));
-  return new Set(paths.keys());
+  const listLater = async (name: string): Promise<string[]> => {
+    const facts = await readUnit(name);
+    const passesOrderOn = name === earlier || isUp(facts) || facts.conditionAt > 0;
+    if (!passesOrderOn || isMusterUnit(name)) return [];
+    return flatMapAsync(facts.before, async next => ((await isAddedByMuster(name, next)) ? [] : [next]));
+  };
+  return (await walkBreadthFirst([earlier], level => Promise.all(level.map(listLater)))).has(later);
 }
 
 /** True if the earlier unit waits for the shut gate, or for the later unit, as in an ordering cycle. */

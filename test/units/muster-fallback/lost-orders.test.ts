@@ -33,6 +33,14 @@ test.for<[cause: string, isOrdered: boolean, changes: Units]>([
   ['has an order of its own', false, { [app]: { requires: [volume], after: [storage, volume] } }],
   ['has no order at all', false, { [app]: { requires: [volume] }, [storage]: { activeState: 'active' } }],
   ['comes after a target that has never started', false, { [storage]: { after: [volume], before: [app] } }],
+  [
+    'comes before it too',
+    false,
+    {
+      [app]: { requires: [volume], after: [storage], before: [volume] },
+      [volume]: { activeState: 'failed', after: [app], before: [storage] },
+    },
+  ],
   ['finds it running', false, { [volume]: { activeState: 'active', before: [storage] } }],
 ])('if the unit %s, the request orders it after the volume: %s', async ([, isOrdered, changes]) => {
   const units = { ...usual, ...changes };
@@ -46,4 +54,17 @@ test.for<[cause: string, isOrdered: boolean, changes: Units]>([
   const systemd = systemdOf(units) as Systemd;
   const orders = await findLostOrders(await systemd.unit(app), { ...portsOf(node), systemd });
   expect(orders, 'muster').toEqual(isOrdered ? [{ earlier: volume, later: app }] : []);
+});
+
+test('the fallback calls systemctl as often for 50 units that have no such order as for 2', () => {
+  const countCalls = (count: number): number => {
+    const numbers = Array.from({ length: count }, (_, number) => number);
+    const node = parkedNode(...numbers.map(number => `app@${number}.service follows`));
+    for (const number of numbers) {
+      node.set(`app@${number}.service`, { Requires: `helper@${number}.service` });
+      node.set(`helper@${number}.service`, { Before: `helper@${number + 1}.service` });
+    }
+    return node.run('unpark').calls.length;
+  };
+  expect(countCalls(50)).toBe(countCalls(2));
 });

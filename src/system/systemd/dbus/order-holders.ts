@@ -71,7 +71,10 @@ const requestLimitSeconds = 30;
 /** Each order is a job between the two others. One more holder keeps those jobs queued until the others are there. */
 export async function orderJobs(orders: readonly JobOrder[], { manager, jobs }: Bus): Promise<Disposable> {
   const first = `${orderHolderPrefix}request-${process.hrtime.bigint()}.service`;
-  const laterUnits = orders.map(({ earlier }) => earlier);
+  using release = new DisposableStack();
+  release.defer(() => void jobs.queue('StopUnit', first, 'ignore-dependencies').catch(logError));
+  // systemd cannot delay a device, and warns of such an order.
+  const laterUnits = orders.map(({ earlier }) => earlier).filter(unit => !unit.endsWith('.device'));
   const script = [waitForEndOfProcess, String(process.pid), String(requestLimitSeconds)] as const;
   await startHolder({ unit: first, description: 'Wait for a request (muster)', laterUnits, script }, manager);
 
@@ -83,7 +86,7 @@ export async function orderJobs(orders: readonly JobOrder[], { manager, jobs }: 
       manager,
     );
   }
-  return { [Symbol.dispose]: () => void jobs.queue('StopUnit', first, 'ignore-dependencies').catch(logError) };
+  return release.move();
 }
 
 const holderJobPattern = new RegExp(`^${orderHolderPrefix}\\d+-(.+)\\.service/start$`);
