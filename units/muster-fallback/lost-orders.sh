@@ -1,8 +1,8 @@
 # Orders a unit after its requirement if a reached target no longer does. src/start/gate/lost-orders.ts explains why.
 
-# Prints `EARLIER LATER` for each order among the units that their requests would lose.
-lost_orders() { # UNITS
-  unordered=$(unordered_requirements "$1")
+# Prints `EARLIER LATER` for each order after one of the dependencies that the requests would lose.
+lost_orders() { # DEPENDENCIES ALL_STARTING_UNITS
+  unordered=$(unordered_requirements "$1" "$(only "$2" "$(units_in "$1" RequiredBy,BoundBy)")")
   [ -n "$unordered" ] || return 0
   # corosync may be waiting, so one search for all requirements first rules most units out.
   candidates=$(ordered_at_boot_after "$(printf '%s\n' "$unordered" | sed 's/ .*//')")
@@ -14,9 +14,9 @@ lost_orders() { # UNITS
   done
 }
 
-# Prints `REQUIREMENT UNIT` for each of the units that requires another of them without an order of its own.
-unordered_requirements() { # UNITS
-  show_each Requires,BindsTo,After "$1" | sed 's/"//g; s/\\\\/\\/g' | while read -r unit facts; do
+# Prints `REQUIREMENT UNIT` for each of the units that requires one of the dependencies without an order of its own.
+unordered_requirements() { # DEPENDENCIES UNITS
+  show_each Requires,BindsTo,After "$2" | sed 's/"//g; s/\\\\/\\/g' | while read -r unit facts; do
     required='' ordered_after=''
     for fact in $facts; do
       case $fact in *=*) setting=${fact%%=*} fact=${fact#*=} ;; esac

@@ -11,9 +11,9 @@ find_units_to_hold() { # UNITS
   dependencies=$(units_in "$other_units" Wants,Requires,BindsTo | grep -vxE "$own_units")
   pulled_in_by_others=$(those_not_active "$(without "$daemons" "$dependencies")")
   # systemd cannot delay a device, and warns of such an order.
-  units_to_hold=$(without '' "$other_units $(requested_with "$pulled_in_by_others" | tr ' ' '\n' | grep -v '\.device$')")
-  orders_to_restore=
-  [ -z "$pulled_in_by_others" ] || orders_to_restore=$(lost_orders "$units_to_hold")
+  starting_too=$(requested_with "$pulled_in_by_others" | tr ' ' '\n' | grep -v '\.device$')
+  units_to_hold=$(without '' "$other_units $starting_too")
+  orders_to_restore=$(lost_orders "$starting_too" "$units_to_hold")
 }
 
 while_jobs_are_held() { # COMMAND...

@@ -62,7 +62,10 @@ test('the fallback calls systemctl as often for 50 units that have no such order
     const node = parkedNode(...numbers.map(number => `app@${number}.service follows`));
     for (const number of numbers) {
       node.set(`app@${number}.service`, { Requires: `helper@${number}.service` });
-      node.set(`helper@${number}.service`, { Before: `helper@${number + 1}.service` });
+      node.set(`helper@${number}.service`, {
+        RequiredBy: `app@${number}.service`,
+        Before: `helper@${number + 1}.service`,
+      });
     }
     return node.run('unpark').calls.length;
   };
