@@ -100,6 +100,14 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
       ];
       if (file) files.set(name, { ...file, wants: add('Wants', file.wants), before: add('Before', file.before) });
     },
+    orderJobs(orders) {
+      // A real order outlasts a reload, which here reads all orders from the files again.
+      for (const { earlier, later } of orders) {
+        const file = files.get(later);
+        if (file) files.set(later, { ...file, after: [...(file.after ?? []), earlier] });
+      }
+      return systemd.orderJobs(orders);
+    },
     erase: name => void files.delete(name),
     daemonReload,
     appear(name) {
