@@ -150,8 +150,9 @@ export function describeGate(open: () => Promise<World>): void {
 
     it('orders two jobs that have no order of their own', async () => {
       await load({ ...behind, after: [] });
-      const order = await world.wait(world.systemd.orderJobs([{ earlier: gate, later: daemon }]));
+      // The earlier job comes first, because the holder cannot see this process from the manager's PID namespace.
       await jobOf(world, gate);
+      const order = await world.wait(world.systemd.orderJobs([{ earlier: gate, later: daemon }]));
       const later = await jobOf(world, daemon);
       order[Symbol.dispose]();
       await untilState(world, gate, state => state.activeState === 'activating');
