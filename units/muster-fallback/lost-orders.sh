@@ -1,6 +1,6 @@
 # Orders a unit after its requirement if a reached target no longer does. src/start/gate/lost-orders.ts explains why.
 
-# Prints `EARLIER LATER` for each order after one of the dependencies that the requests would lose.
+# Prints `REQUIREMENT UNIT` for each unit that has waited for that requirement at boot, and would now start beside it.
 lost_orders() { # DEPENDENCIES ALL_STARTING_UNITS
   unordered=$(unordered_requirements "$1" "$(only "$2" "$(units_in "$1" RequiredBy,BoundBy)")")
   [ -n "$unordered" ] || return 0

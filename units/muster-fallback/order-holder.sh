@@ -4,7 +4,7 @@
 # It could also have finished before its own request, and run twice.
 
 # Sets `pulled_in_by_others` to the inactive units that these pull in, and `units_to_hold` to all that the requests would start.
-# `orders_to_restore` gets the orders among those that systemd would lose.
+# Sets `orders_to_restore` to the result of `lost_orders` for these requests.
 # What a daemon pulls in waits for muster-unpark.service, as src/start/gate/parking/order-drop-ins.ts explains.
 find_units_to_hold() { # UNITS
   other_units=$(without "$daemons" "$1")

@@ -1,4 +1,7 @@
-/** Requests one unit other than a daemon. The request settles its conflicts, and starts no unit out of order. */
+/**
+ * Requests one unit other than a daemon. The request settles its conflicts, starts no parked unit out of order,
+ * and restores lost orders.
+ */
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { JobRequestResult, UnitFacts } from '../../system/systemd/systemd.ts';
 import type { RunContext } from '../context/run-context.ts';
