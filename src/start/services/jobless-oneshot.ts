@@ -14,6 +14,7 @@ import {
 } from '../../system/systemd/systemd.ts';
 import type { RunContext } from '../context/run-context.ts';
 import { isFinishedOneshot } from '../gate/parking/unit-results.ts';
+import { comesBeforeDaemons } from './queued-job-order.ts';
 import { mayExceedStartLimit, readStartLimit, type LimitedStart } from './start-limit.ts';
 import { waitForUnitState } from './unit-wait.ts';
 
@@ -62,7 +63,9 @@ async function waitForEnd(context: RunContext, start: LimitedStart): Promise<'st
     waitForUnitState(context, { unit, waitsWhile, deadlineAt: context.ports.clock.now() + limit }, context.stop.signal);
 
   let state = await waitFor((await readStartLimit(context, start.service)).limit);
-  while (state === undefined && mayExceedStartLimit(context, start)) state = await waitFor(limitCheckIntervalMs);
+  // Without a job, nothing makes pacemaker wait for this start, so corosync must not vote alone beyond the limit.
+  const mayExceedLimit = (): boolean => comesBeforeDaemons(unit, context.config) && mayExceedStartLimit(context, start);
+  while (state === undefined && mayExceedLimit()) state = await waitFor(limitCheckIntervalMs);
   if (state === undefined) return undefined;
   return isBeingStopped(state) || !endingJobs.isSubsetOf(otherJobs) ? 'stopped' : 'ended';
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { node } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { formatLoggedEnd } from '../../system/systemd/support/logged-ends.ts';
@@ -66,4 +66,14 @@ test('at boot, the cluster waits for such a oneshot for as long as it runs', asy
   const machine = await lateBy(10_000, { file: services, units: [helper, slow] });
   expect((await machine.run('up')).code).toBe(0);
   expect(machine.startsOf(pacemaker)[0]).toBeGreaterThan(3_000_000);
+});
+
+test('corosync does not vote alone for as long as such a oneshot between the daemons runs', async () => {
+  const slow = { ...importer, after: [corosync], before: [pacemaker], starts: [{ takes: 3_000_000 }] };
+  const lateHelper = { ...helper, after: [corosync] };
+  const services = waitsForData('services: [corosync, import, pacemaker]');
+  const machine = await lateBy(10_000, { file: services, units: [lateHelper, slow] });
+  await machine.run('up');
+  expect(machine.ports.clock.now()).toBeLessThan(3_000_000);
+  expect(await machine.ports.systemd.unit(corosync)).toMatchObject({ activeState: 'inactive' });
 });
