@@ -1,21 +1,25 @@
 # Orders a unit after its requirement if a reached target no longer does. src/start/gate/lost-orders.ts explains why.
 
-# Prints `REQUIREMENT UNIT` for each unit that has waited for that requirement at boot, and would now start beside it.
+# Prints `REQUIREMENT UNIT...` for the units that have waited for that requirement at boot, and would now start beside it.
 lost_orders() { # DEPENDENCIES ALL_STARTING_UNITS
-  unordered=$(unordered_requirements "$1" "$(only "$2" "$(units_in "$1" RequiredBy,BoundBy)")")
+  all_starting=$2
+  unordered=$(with_unordered_requirement "$1" "$(only "$2" "$(units_in "$1" RequiredBy,BoundBy)")")
   [ -n "$unordered" ] || return 0
   # corosync may be waiting, so one search for all requirements first rules most units out.
-  candidates=$(ordered_at_boot_after "$(printf '%s\n' "$unordered" | sed 's/ .*//')")
-  printf '%s\n' "$unordered" | while read -r requirement requirer; do
-    has_word "$candidates" "$requirer" || continue
-    has_word "$(ordered_at_boot_after "$requirement")" "$requirer" || continue
+  candidates=$(only "$(ordered_at_boot_after "$(only "$1" "$(requirements_of "$unordered")")")" "$(requirers_of "$unordered")")
+  for requirement in $(only "$1" "$(requirements_of "$candidates")"); do
+    requirers=$(without "$requirement $(units_in "$requirement" Before)" "$(only "$candidates" "$(requirers_of "$requirement")")")
+    [ -n "$requirers" ] || continue
+    requirers=$(only "$(ordered_at_boot_after "$requirement")" "$requirers")
+    [ -n "$requirers" ] || continue
     # systemd would refuse the request for an ordering cycle.
-    has_word "$(reach "$requirer" Before)" "$requirement" || printf '%s\n' "$requirement $requirer"
+    requirers=$(without "$(reach_among "$2 $(queued_units)" "$requirement" After)" "$requirers")
+    [ -z "$requirers" ] || printf '%s\n' "$requirement $requirers"
   done
 }
 
-# Prints `REQUIREMENT UNIT` for each of the units that requires one of the dependencies without an order of its own.
-unordered_requirements() { # DEPENDENCIES UNITS
+# Prints those of the units that require one of the dependencies without an order of their own.
+with_unordered_requirement() { # DEPENDENCIES UNITS
   show_each Requires,BindsTo,After "$2" | sed 's/"//g; s/\\\\/\\/g' | while read -r unit facts; do
     required='' ordered_after=''
     for fact in $facts; do
@@ -23,14 +27,40 @@ unordered_requirements() { # DEPENDENCIES UNITS
       if [ "$setting" = After ]; then ordered_after="$ordered_after $fact"; else required="$required $fact"; fi
     done
     for earlier_unit in $required; do
-      if ! has_word "$ordered_after" "$earlier_unit" && has_word "$1" "$earlier_unit"; then printf '%s\n' "$earlier_unit $unit"; fi
+      if ! has_word "$ordered_after" "$earlier_unit" && has_word "$1" "$earlier_unit"; then printf '%s\n' "$unit"; fi
     done
   done
 }
 
-# Only a unit that this boot has started has passed an order on.
+requirements_of() { # UNITS
+  reach_among "$all_starting" "$1" Requires,BindsTo
+}
+
+requirers_of() { # UNITS
+  reach_among "$all_starting" "$1" RequiredBy,BoundBy
+}
+
+# Unlike `reach`, this also enters a daemon.
+reach_among() { # ALLOWED_UNITS UNITS PROPERTIES
+  found=$2 level=$2
+  while [ -n "$level" ]; do
+    level=$(without "$found" "$(only "$1" "$(units_in "$level" "$3")")")
+    found="$found $level"
+  done
+  printf '%s\n' "$found"
+}
+
+# Follows the orders that an enabled node has too. Only a unit that this boot has started has passed an order on.
 ordered_at_boot_after() { # UNITS
-  units_in "$(reach "$1" Before those_started)" Before
+  passing_on=$1 level=$1 reached=''
+  while [ -n "$level" ]; do
+    level=$(without "$reached" "$(units_in "$level" Before | grep -vxE "$own_units")")
+    level=$(without "$(those_after_only_by_muster "$passing_on" "$level")" "$level")
+    reached="$reached $level"
+    level=$(those_started "$level")
+    passing_on="$passing_on $level"
+  done
+  printf '%s\n' "$reached"
 }
 
 those_started() { # UNITS
@@ -42,14 +72,14 @@ those_started() { # UNITS
 restore_lost_orders() { # HOLDER ORDERS
   [ -n "$2" ] || return 0
   order_count=0
-  printf '%s\n' "$2" | while read -r earlier_unit later_unit; do
+  printf '%s\n' "$2" | while read -r earlier_unit later_units; do
     order_target=${1%.service}-$((order_count += 1)).target
-    replace_file "$runtime_units/$order_target" "$(order_target_text "$1" "$earlier_unit" "$later_unit")" 2>/dev/null || continue
+    replace_file "$runtime_units/$order_target" "$(order_target_text "$1" "$earlier_unit" "$later_units")" 2>/dev/null || continue
     with_retries systemctl start --no-block --job-mode=fail -- "$order_target"
   done
 }
 
-order_target_text() { # HOLDER EARLIER LATER
+order_target_text() { # HOLDER EARLIER_UNIT LATER_UNITS
   printf '%s\n' '[Unit]' "Description=Wait for the start of $2 (muster)" "After=$1 $2" "Before=$3" \
     DefaultDependencies=no StopWhenUnneeded=yes IgnoreOnIsolate=yes
 }

@@ -59,6 +59,7 @@ follows_start=
 . ./missing-requirements.sh
 . ./order-holder.sh
 . ./lost-orders.sh
+. ./added-orders.sh
 . ./crossed-stops.sh
 . ./once.sh
 . ./manual-start.sh

@@ -10,10 +10,16 @@ find_units_to_hold() { # UNITS
   other_units=$(without "$daemons" "$1")
   dependencies=$(units_in "$other_units" Wants,Requires,BindsTo | grep -vxE "$own_units")
   pulled_in_by_others=$(those_not_active "$(without "$daemons" "$dependencies")")
-  # systemd cannot delay a device, and warns of such an order.
-  starting_too=$(requested_with "$pulled_in_by_others" | tr ' ' '\n' | grep -v '\.device$')
-  units_to_hold=$(without '' "$other_units $starting_too")
-  orders_to_restore=$(lost_orders "$starting_too" "$units_to_hold")
+  starting_too=$(without_devices "$(requested_with "$pulled_in_by_others")")
+  starting_with_daemons=$(without_devices "$(without "$daemons" "$(requested_with "$(only "$daemons" "$1")")")")
+  all_dependencies="$starting_too $starting_with_daemons"
+  orders_to_restore=$(lost_orders "$all_dependencies" "$1 $all_dependencies")
+  units_to_hold=$(without '' "$other_units $starting_too $(printf '%s\n' "$orders_to_restore" | sed 's/ .*//')")
+}
+
+# systemd cannot delay a device, and warns of such an order.
+without_devices() { # UNITS
+  printf '%s\n' "$1" | tr ' ' '\n' | grep -v '\.device$'
 }
 
 while_jobs_are_held() { # COMMAND...

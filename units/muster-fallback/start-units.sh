@@ -18,7 +18,7 @@ start_units() { # UNITS
   find_stopped_wants "$(only "$1" "$daemons")"
   omit_dropped_wants "$1"
   alone=$(only "$pulling $wanting_cluster" "$1")
-  if [ -n "$pulled_in_by_others$alone" ]; then while_jobs_are_held send_requests "$1"; else send_requests "$1"; fi
+  if [ -n "$pulled_in_by_others$alone$orders_to_restore" ]; then while_jobs_are_held send_requests "$1"; else send_requests "$1"; fi
 }
 
 send_requests() { # UNITS

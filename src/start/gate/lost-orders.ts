@@ -1,7 +1,7 @@
 /**
  * An order through another unit, such as local-fs.target, holds only while that unit has a job. A later request would
  * start a unit beside a requirement that is down, so muster gives it that order back. units/muster-fallback/lost-orders.sh
- * does the same for the direct requirements of units other than the daemons.
+ * does the same.
  */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { sbdUnitByDaemon } from '../../config/worst-case-plan.ts';
@@ -52,7 +52,7 @@ export async function findLostOrders(root: UnitFacts, ports: OrderPorts): Promis
     return flatMapAsync([...unordered], async earlier => {
       const order = { earlier, later };
       const isLost = await wasOrderAtBoot(order, readUnit, ports);
-      return isLost && !(await wouldBlock(order, readUnit)) ? [order] : [];
+      return isLost && !(await wouldBlock(order, names, readUnit)) ? [order] : [];
     });
   });
 }
@@ -86,12 +86,18 @@ async function wasOrderAtBoot(
     if (!passesOrderOn || isMusterUnit(name)) return [];
     return flatMapAsync(facts.before, async next => ((await isAddedByMuster(name, next)) ? [] : [next]));
   };
-  return (await walkBreadthFirst([earlier], level => Promise.all(level.map(listLater)))).has(later);
+  const hasFoundLater = (reached: ReadonlyMap<string, unknown>): boolean => reached.has(later);
+  return hasFoundLater(await walkBreadthFirst([earlier], level => Promise.all(level.map(listLater)), hasFoundLater));
 }
 
 /** True if the earlier unit waits for the shut gate, or for the later unit, as in an ordering cycle. */
-async function wouldBlock({ earlier, later }: JobOrder, readUnit: UnitFactsReader): Promise<boolean> {
-  const ahead = await findReachableUnits([earlier], readUnit, ({ after }) => after);
+async function wouldBlock(
+  { earlier, later }: JobOrder,
+  starting: ReadonlySet<string>,
+  readUnit: UnitFactsReader,
+): Promise<boolean> {
+  const getsJob = ({ id, job }: UnitFacts): boolean => starting.has(id) || job !== undefined;
+  const ahead = await findReachableUnits([earlier], readUnit, facts => (getsJob(facts) ? facts.after : []));
   if (ahead.has(later)) return true;
   return ahead.has(gateUnit) && (await readUnit(gateUnit)).job !== undefined;
 }

@@ -1,11 +1,13 @@
 /** app.service is parked, and volume.service has failed. Each case runs on muster and on its fallback. */
 import { mkdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { findLostOrders } from '../../../src/start/gate/lost-orders.ts';
-import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { generatedDropInPath } from '../../../src/system/muster-units.ts';
+import type { JobOrder, Systemd } from '../../../src/system/systemd/systemd.ts';
 import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
-import { parkedNode } from './support/scenes.ts';
+import type { Machine } from './support/machine.ts';
+import { fallBack, parkedNode } from './support/scenes.ts';
 import { portsOf } from './support/muster-side.ts';
 
 const [app, volume, storage, check] = ['app.service', 'volume.service', 'storage.target', 'check.service'];
@@ -15,6 +17,28 @@ const usual: Units = {
   [storage]: { activeState: 'active', after: [volume], before: [app] },
   [app]: { requires: [volume], after: [storage] },
 };
+
+function nodeWith(units: Units, ...lines: string[]): Machine {
+  const node = parkedNode(...lines);
+  mkdirSync(`${node.root}/run/systemd/system`, { recursive: true });
+  showUnits(node, units);
+  return node;
+}
+
+function readAwaitedUnits(node: Machine): string[] {
+  return node.readWrittenSetting('After').filter(unit => !unit.startsWith('muster'));
+}
+
+async function askMuster(node: Machine, units: Units, requested: string): Promise<JobOrder[]> {
+  const systemd = systemdOf(units) as Systemd;
+  return findLostOrders(await systemd.unit(requested), { ...portsOf(node), systemd });
+}
+
+async function expectOrderOfApp(isOrdered: boolean, node: Machine, units: Units): Promise<void> {
+  node.run('unpark');
+  expect(readAwaitedUnits(node), 'the fallback').toEqual(isOrdered ? [volume] : []);
+  expect(await askMuster(node, units, app), 'muster').toEqual(isOrdered ? [{ earlier: volume, later: app }] : []);
+}
 
 test.for<[cause: string, isOrdered: boolean, changes: Units]>([
   ['requires it', true, {}],
@@ -27,6 +51,29 @@ test.for<[cause: string, isOrdered: boolean, changes: Units]>([
       [volume]: { activeState: 'failed', before: [check] },
       [check]: { conditionAt: 5, after: [volume], before: [storage] },
       [storage]: { activeState: 'active', after: [check], before: [app] },
+    },
+  ],
+  [
+    'requires it through another unit',
+    true,
+    { [app]: { requires: [check], after: [storage] }, [check]: { requires: [volume] } },
+  ],
+  [
+    'comes after it through a daemon',
+    true,
+    {
+      [volume]: { activeState: 'failed', before: [pacemaker] },
+      [pacemaker]: { activeState: 'active', after: [volume], before: [app] },
+      [app]: { requires: [volume], after: [pacemaker] },
+    },
+  ],
+  [
+    'also comes before it through a unit without a job',
+    true,
+    {
+      [app]: { requires: [volume], after: [storage], before: [check] },
+      [check]: { after: [app], before: [volume] },
+      [volume]: { activeState: 'failed', after: [check], before: [storage] },
     },
   ],
   ['only wants it', false, { [app]: { wants: [volume], after: [storage] } }],
@@ -44,16 +91,58 @@ test.for<[cause: string, isOrdered: boolean, changes: Units]>([
   ['finds it running', false, { [volume]: { activeState: 'active', before: [storage] } }],
 ])('if the unit %s, the request orders it after the volume: %s', async ([, isOrdered, changes]) => {
   const units = { ...usual, ...changes };
-  const node = parkedNode(`${app} follows`);
-  mkdirSync(`${node.root}/run/systemd/system`, { recursive: true });
-  showUnits(node, units);
-  node.run('unpark');
-  const awaited = node.readWrittenSetting('After').filter(unit => !unit.startsWith('muster'));
-  expect(awaited, 'the fallback').toEqual(isOrdered ? [volume] : []);
+  await expectOrderOfApp(isOrdered, nodeWith(units, `${app} follows`), units);
+});
 
-  const systemd = systemdOf(units) as Systemd;
-  const orders = await findLostOrders(await systemd.unit(app), { ...portsOf(node), systemd });
-  expect(orders, 'muster').toEqual(isOrdered ? [{ earlier: volume, later: app }] : []);
+test.for<[owner: string, isOrdered: boolean, ofCheck: string, ofVolume: string]>([
+  ['only muster has', false, 'After=basic.target', ''],
+  ['the later unit has', true, `After=basic.target ${volume}`, ''],
+  ['a continued line with CRLF has', true, `After = basic.target \\\r\n  ${volume}\r`, ''],
+  ['the earlier unit has', true, '', `Before=${check}`],
+  ['only muster and a comment have', false, `#After=${volume}`, ''],
+])('an order between two services that %s counts: %s', async ([, isOrdered, ofCheck, ofVolume]) => {
+  const fileOf = (unit: string): string => `/etc/systemd/system/${unit}`;
+  const dropInPaths = [generatedDropInPath(check)];
+  const units: Units = {
+    ...usual,
+    [volume]: { activeState: 'failed', before: [check], fragmentPath: fileOf(volume) },
+    [check]: { activeState: 'active', after: [volume], before: [app], fragmentPath: fileOf(check), dropInPaths },
+    [app]: { requires: [volume], after: [check] },
+  };
+  const node = nodeWith(units, `${app} follows`);
+  node.write(generatedDropInPath(check), `[Unit]\nAfter=${pacemaker}\nAfter=${volume}\n`);
+  node.write(fileOf(check), `[Unit]\n${ofCheck}\n`);
+  node.write(fileOf(volume), `[Unit]\n${ofVolume}\n`);
+  await expectOrderOfApp(isOrdered, node, units);
+});
+
+test('a daemon gets such an order too', async () => {
+  const units: Units = {
+    [volume]: { activeState: 'failed', before: [storage] },
+    [storage]: { activeState: 'active', after: [volume], before: [corosync] },
+    [corosync]: { requires: [volume], after: [storage] },
+  };
+  const node = nodeWith(units);
+  fallBack(node);
+  expect(readAwaitedUnits(node), 'the fallback').toEqual([volume]);
+  expect(node.readWrittenSetting('Before'), 'the fallback').toEqual([volume, corosync]);
+  expect(await askMuster(node, units, corosync), 'muster').toEqual([{ earlier: volume, later: corosync }]);
+});
+
+test('the fallback calls systemctl as often for 50 units that have lost their order after the volume as for 2', () => {
+  const countCalls = (count: number): number => {
+    const apps = Array.from({ length: count }, (_, number) => `app@${number}.service`);
+    const units: Units = {
+      ...usual,
+      [storage]: { activeState: 'active', after: [volume], before: apps },
+      ...Object.fromEntries(apps.map(name => [name, { requires: [volume], after: [storage] }])),
+    };
+    const node = nodeWith(units, ...apps.map(name => `${name} follows`));
+    const { calls } = node.run('unpark');
+    expect(readAwaitedUnits(node)).toEqual([volume]);
+    return calls.length;
+  };
+  expect(countCalls(50)).toBe(countCalls(2));
 });
 
 test('the fallback calls systemctl as often for 50 units that have no such order as for 2', () => {

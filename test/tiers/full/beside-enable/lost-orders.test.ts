@@ -97,6 +97,18 @@ const isParkedAfterService: Life = {
   events: isParked.events.slice(0, 1),
 };
 
+const isParkedWithIndirectRequirement: Life = {
+  ...isParked,
+  title: 'such a unit that requires it through another unit',
+  site: { 'app.service': oneshot({ unit: ['After=pacemaker.service storage.target', 'Requires=share.service'] }) },
+  files: {
+    ...isParked.files,
+    ...unitFiles({
+      'share.service': oneshot({ unit: ['Requires=volume.service', 'After=volume.service'], install: '' }),
+    }),
+  },
+};
+
 /** The enabled node makes no second attempt, so the service is none of the units that both nodes compare. */
 const failsOnce: Life = {
   ...keepsFailing,
@@ -126,13 +138,29 @@ const comesFirstAndFailsOnce: Life = {
 
 const corosyncAfterTarget = unitFiles({ 'corosync.service.d/storage.conf': `[Unit]\n${afterTarget.join('\n')}\n` });
 
+const fallBackAfterFailure: readonly Step[] = [
+  'rm -f /srv/san',
+  boot,
+  until('systemctl -q is-failed volume && systemctl -q is-active multi-user.target'),
+  breakMuster,
+];
+
 const daemonStaysDown: Life = {
   ...keepsFailing,
   title: 'a daemon whose requirement keeps failing',
   config: parksSoon,
   site: {},
   files: { ...keepsFailing.files, ...corosyncAfterTarget },
-  events: [{ title: 'stays down', steps: [boot], wanted: 'down', checks: [neverStarts('corosync.service')] }],
+  events: [
+    { title: 'stays down', steps: [boot], wanted: 'down', checks: [neverStarts('corosync.service')] },
+    {
+      title: 'stays down if the fallback requests it',
+      steps: fallBackAfterFailure,
+      wanted: 'down',
+      fallsBack: true,
+      checks: [neverStarts('corosync.service')],
+    },
+  ],
 };
 
 const daemonStartsLater: Life = {
@@ -147,6 +175,14 @@ const daemonStartsLater: Life = {
       plain: 'down',
       checks: [endsReady, activeBefore('volume', 'corosync')],
     },
+    {
+      title: 'starts after it if the fallback requests it',
+      steps: fallBackAfterFailure,
+      wanted: 'up',
+      plain: 'down',
+      fallsBack: true,
+      checks: [activeBefore('volume', 'corosync')],
+    },
   ],
 };
 
@@ -156,6 +192,7 @@ compareBesideEnable([
   isPulledIn,
   isParked,
   isParkedAfterService,
+  isParkedWithIndirectRequirement,
   failsOnce,
   comesFirstAndFailsOnce,
   daemonStaysDown,

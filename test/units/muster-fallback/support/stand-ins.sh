@@ -21,6 +21,7 @@ _change() { # UNIT ASSIGNMENTS
 
 _show() { # UNIT
   if [ -e "$_state/steps/$1" ]; then . "$_state/steps/$1" && rm "$_state/steps/$1"; fi
+  Id=$1
   _load "$1"
   _left=$_names
   while [ -n "$_left" ]; do
