@@ -26,8 +26,8 @@ own_order() { # UNIT KEY
 # Prints ids, because a file may name a unit by an alias.
 order_in_files() { # UNIT KEY PATHS
   [ -n "$3" ] || return 0
-  instance=${1#*@}
-  names=$(joined_lines "$3" | sed -n "s/%i/${instance%.*}/g; s/^[[:blank:]]*$2[[:blank:]]*=//p")
+  instance=$(printf %s "${1#*@}" | sed 's/\.[^.]*$//; s/\\/\\\\/g')
+  names=$(joined_lines "$3" | sed -n "s/%i/$instance/g; s/^[[:blank:]]*$2[[:blank:]]*=//p")
   units_in "$(printf '%s\n' "$names" | tr '[:blank:]' '\n' | grep -v %)" Id
 }
 

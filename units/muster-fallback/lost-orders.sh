@@ -3,31 +3,35 @@
 # Prints `REQUIREMENT UNIT...` for the units that have waited for that requirement at boot, and would now start beside it.
 lost_orders() { # DEPENDENCIES ALL_STARTING_UNITS
   all_starting=$2
-  unordered=$(with_unordered_requirement "$1" "$(only "$2" "$(units_in "$1" RequiredBy,BoundBy)")")
+  # corosync requires sbd without an order on purpose.
+  to_await=$(without 'sbd.service sbd_remote.service' "$1")
+  direct_requirers=$(only "$2" "$(units_in "$to_await" RequiredBy,BoundBy)")
+  unordered=$(without '' "$(unordered_requirements "$to_await" "$direct_requirers")")
   [ -n "$unordered" ] || return 0
   # corosync may be waiting, so one search for all requirements first rules most units out.
-  candidates=$(only "$(ordered_at_boot_after "$(only "$1" "$(requirements_of "$unordered")")")" "$(requirers_of "$unordered")")
-  for requirement in $(only "$1" "$(requirements_of "$candidates")"); do
+  to_await=$(only "$to_await" "$(requirements_of "$unordered")")
+  candidates=$(only "$(ordered_at_boot_after "$to_await")" "$(requirers_of "$unordered")")
+  for requirement in $(only "$to_await" "$(requirements_of "$candidates")"); do
     requirers=$(without "$requirement $(units_in "$requirement" Before)" "$(only "$candidates" "$(requirers_of "$requirement")")")
     [ -n "$requirers" ] || continue
     requirers=$(only "$(ordered_at_boot_after "$requirement")" "$requirers")
     [ -n "$requirers" ] || continue
     # systemd would refuse the request for an ordering cycle.
-    requirers=$(without "$(reach_among "$2 $(queued_units)" "$requirement" After)" "$requirers")
+    requirers=$(without "$(reach_among "$2 $daemons $(queued_units)" "$requirement" After)" "$requirers")
     [ -z "$requirers" ] || printf '%s\n' "$requirement $requirers"
   done
 }
 
-# Prints those of the units that require one of the dependencies without an order of their own.
-with_unordered_requirement() { # DEPENDENCIES UNITS
-  show_each Requires,BindsTo,After "$2" | sed 's/"//g; s/\\\\/\\/g' | while read -r unit facts; do
+# Prints those of the dependencies that one of the units requires without an order of its own.
+unordered_requirements() { # DEPENDENCIES UNITS
+  show_each Requires,BindsTo,After "$2" | sed 's/"//g; s/\\\\/\\/g' | while read -r _ facts; do
     required='' ordered_after=''
     for fact in $facts; do
       case $fact in *=*) setting=${fact%%=*} fact=${fact#*=} ;; esac
       if [ "$setting" = After ]; then ordered_after="$ordered_after $fact"; else required="$required $fact"; fi
     done
     for earlier_unit in $required; do
-      if ! has_word "$ordered_after" "$earlier_unit" && has_word "$1" "$earlier_unit"; then printf '%s\n' "$unit"; fi
+      if ! has_word "$ordered_after" "$earlier_unit" && has_word "$1" "$earlier_unit"; then printf '%s\n' "$earlier_unit"; fi
     done
   done
 }

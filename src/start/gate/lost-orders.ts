@@ -96,8 +96,9 @@ async function wouldBlock(
   starting: ReadonlySet<string>,
   readUnit: UnitFactsReader,
 ): Promise<boolean> {
-  const getsJob = ({ id, job }: UnitFacts): boolean => starting.has(id) || job !== undefined;
-  const ahead = await findReachableUnits([earlier], readUnit, facts => (getsJob(facts) ? facts.after : []));
+  const mayHaveJob = ({ id, job }: UnitFacts): boolean =>
+    job !== undefined || starting.has(id) || clusterDaemonUnits.includes(id);
+  const ahead = await findReachableUnits([earlier], readUnit, facts => (mayHaveJob(facts) ? facts.after : []));
   if (ahead.has(later)) return true;
   return ahead.has(gateUnit) && (await readUnit(gateUnit)).job !== undefined;
 }

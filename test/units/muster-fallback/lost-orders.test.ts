@@ -129,6 +129,19 @@ test('a daemon gets such an order too', async () => {
   expect(await askMuster(node, units, corosync), 'muster').toEqual([{ earlier: volume, later: corosync }]);
 });
 
+test('corosync never waits for sbd', async () => {
+  const sbd = 'sbd.service';
+  const units: Units = {
+    [sbd]: { before: [storage] },
+    [storage]: { activeState: 'active', after: [sbd], before: [corosync] },
+    [corosync]: { requires: [sbd], after: [storage] },
+  };
+  const node = nodeWith(units);
+  fallBack(node);
+  expect(readAwaitedUnits(node), 'the fallback').toEqual([]);
+  expect(await askMuster(node, units, corosync), 'muster').toEqual([]);
+});
+
 test('the fallback calls systemctl as often for 50 units that have lost their order after the volume as for 2', () => {
   const countCalls = (count: number): number => {
     const apps = Array.from({ length: count }, (_, number) => `app@${number}.service`);
@@ -150,7 +163,9 @@ test('the fallback calls systemctl as often for 50 units that have no such order
     const numbers = Array.from({ length: count }, (_, number) => number);
     const node = parkedNode(...numbers.map(number => `app@${number}.service follows`));
     for (const number of numbers) {
-      node.set(`app@${number}.service`, { Requires: `helper@${number}.service` });
+      const data = `data@${number}.service`;
+      node.set(`app@${number}.service`, { Requires: `helper@${number}.service ${data}`, After: data });
+      node.set(data, { RequiredBy: `app@${number}.service`, Before: `app@${number}.service` });
       node.set(`helper@${number}.service`, {
         RequiredBy: `app@${number}.service`,
         Before: `helper@${number + 1}.service`,
