@@ -122,6 +122,13 @@ describe('a request for a daemon', () => {
     expect(await reportOf(node)).not.toContain('corosync-alone');
   });
 
+  test('for pacemaker after parking gives no warning that corosync is alone', async () => {
+    const node = await lateBy(600_000);
+    node.systemctl(100_100, 'start', pacemaker);
+    await node.run('up');
+    expect(await reportOf(node)).not.toContain('corosync-alone');
+  });
+
   test('skips no prerequisite in the first seconds, and does not block the boot', async () => {
     const node = await lateBy(60_000);
     node.systemctl(1000, 'start', pacemaker);

@@ -1,4 +1,5 @@
 /** An administrator gives one ordinary command while the node waits. */
+import { expect } from 'vitest';
 import { endsReady, hasState, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
@@ -12,12 +13,14 @@ import {
   sanReturns,
   waitFor,
   withMuster,
+  type Check,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, statusSays, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 import { untilTwoMoreHeartbeats } from '../../lab/support/boot-phases.ts';
+import { readReport } from '../../lab/support/site.ts';
 
 const musterWaitsFor = (name: string): Step =>
   withMuster(until(`systemctl show -P StatusText muster | grep -q ${name}`));
@@ -36,6 +39,11 @@ const storeAheadOfPacemaker = unitFiles({
   'resource-agents-deps.target.d/store.conf': '[Unit]\nRequires=store.service\nAfter=store.service\n',
 });
 const endLogin = 'touch /run/logged-in';
+
+const warnsOnlyOfSan: Check = async muster => {
+  const warnings = (await readReport(muster)).findings.filter(({ severity }) => severity === 'warning');
+  expect(warnings.map(({ code }) => code)).toEqual(['unmet-while-up']);
+};
 
 compareBesideEnable([
   {
@@ -192,6 +200,19 @@ compareBesideEnable([
         steps: ['touch /srv/spool', ...bootAndPark, stopAsAnsibleDoes('db'), sanReturns, waitFor('web.service')],
         wanted: 'up',
         checks: [hasState('db.service', 'inactive'), statusSays('somebody has disabled it')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'the cluster is parked',
+    config: parksSoon,
+    events: [
+      {
+        title: 'a start of pacemaker gives no warning about corosync',
+        steps: [...bootAndPark, 'systemctl start pacemaker'],
+        wanted: 'up',
+        checks: [warnsOnlyOfSan],
       },
     ],
   },
