@@ -12,14 +12,19 @@ lost_orders() { # DEPENDENCIES ALL_STARTING_UNITS
   to_await=$(only "$to_await" "$(requirements_of "$unordered")")
   candidates=$(only "$(ordered_at_boot_after "$to_await")" "$(requirers_of "$unordered")")
   for requirement in $(only "$to_await" "$(requirements_of "$candidates")"); do
-    requirers=$(without "$requirement $(units_in "$requirement" Before)" "$(only "$candidates" "$(requirers_of "$requirement")")")
-    [ -n "$requirers" ] || continue
-    requirers=$(only "$(ordered_at_boot_after "$requirement")" "$requirers")
-    [ -n "$requirers" ] || continue
-    # systemd would refuse the request for an ordering cycle.
-    requirers=$(without "$(reach_among "$2 $daemons $(queued_units)" "$requirement" After)" "$requirers")
-    [ -z "$requirers" ] || printf '%s\n' "$requirement $requirers"
+    print_lost_order "$requirement" "$(only "$candidates" "$(requirers_of "$requirement")")"
   done
+}
+
+print_lost_order() { # REQUIREMENT REQUIRERS
+  without_own_order=$(without "$1 $(units_in "$1" Before)" "$2")
+  [ -n "$without_own_order" ] || return 0
+  having_waited=$(only "$(ordered_at_boot_after "$1")" "$without_own_order")
+  [ -n "$having_waited" ] || return 0
+  # systemd would refuse the request for an ordering cycle.
+  ahead=$(reach_among "$all_starting $daemons $(queued_units)" "$1" After)
+  to_order=$(without "$ahead" "$having_waited")
+  [ -z "$to_order" ] || printf '%s\n' "$1 $to_order"
 }
 
 # Prints those of the dependencies that one of the units requires without an order of its own.
