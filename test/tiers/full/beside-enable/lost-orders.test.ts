@@ -138,9 +138,13 @@ const comesFirstAndFailsOnce: Life = {
 
 const corosyncAfterTarget = unitFiles({ 'corosync.service.d/storage.conf': `[Unit]\n${afterTarget.join('\n')}\n` });
 
+/** If the daemons lose their jobs before muster has listed them, no unit waits and the fallback does not step in. */
+const untilMayFail = until('test -e /srv/san || test -e /run/fail');
 const fallBackAfterFailure: readonly Step[] = [
   'rm -f /srv/san',
   boot,
+  withMuster(until('grep -qs ^corosync /run/muster/parked.*')),
+  'touch /run/fail',
   until('systemctl -q is-failed volume && systemctl -q is-active multi-user.target'),
   breakMuster,
 ];
@@ -150,7 +154,7 @@ const daemonStaysDown: Life = {
   title: 'a daemon whose requirement keeps failing',
   config: parksSoon,
   site: {},
-  files: { ...keepsFailing.files, ...corosyncAfterTarget },
+  files: { ...storageThatRuns(`${untilMayFail}; sleep 0.5; false`), ...corosyncAfterTarget },
   events: [
     { title: 'stays down', steps: [boot], wanted: 'down', checks: [neverStarts('corosync.service')] },
     {
@@ -166,7 +170,7 @@ const daemonStaysDown: Life = {
 const daemonStartsLater: Life = {
   ...daemonStaysDown,
   title: 'a daemon whose requirement fails once',
-  files: { ...failsOnce.files, ...corosyncAfterTarget },
+  files: { ...storageThatRuns(`${untilMayFail}; sleep 1; ! mkdir /run/tried`), ...corosyncAfterTarget },
   events: [
     {
       title: 'starts after it',
