@@ -295,7 +295,9 @@ export class ServiceStarter {
     const { emit, progress } = this.#context;
     const { unit, readyTimeout } = this.service;
     const { attempt } = this;
-    emit({ type: 'service-attempt-ended', unit, attempt, jobResult: end.result, active: true, detail: '', log: [] });
+    // A quick start may end before muster follows its job, and the report would show `lost` as a failed attempt.
+    const jobResult = end.result === 'lost' ? 'done' : end.result;
+    emit({ type: 'service-attempt-ended', unit, attempt, jobResult, active: true, detail: '', log: [] });
     emit({ type: 'service-active', unit, limit: readyTimeout });
 
     if (joint?.joined) progress.attempts.delete(unit);

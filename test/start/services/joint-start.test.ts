@@ -74,6 +74,7 @@ test('pacemaker counts as requested once corosync is active, as its own time beg
 const exitsAtOnce = [{ takes: 10, ends: { exitStatus: 8 } }, {}];
 
 test.each([
+  ['done', { starts: [{ takes: 10 }] }, /^$/],
   ['failed', { starts: exitsAtOnce }, /exited with an error/],
   ['dependency', { requires: ['sbd.service'], after: ['sbd.service'] }, /did not start: sbd\.service \(failed\)$/],
 ])('a job of corosync that has ended before muster asks for it has the result %s', async (result, daemon, detail) => {
