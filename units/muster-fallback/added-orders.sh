@@ -1,4 +1,4 @@
-# Tells the orders that muster adds to its services from those of the site. src/start/gate/added-orders.ts has the same rule.
+# Separates the orders that muster adds to its services from those of the site. src/start/gate/added-orders.ts has the same rule.
 
 # Prints those of the later units that an enabled node would order after none of the earlier ones.
 those_after_only_by_muster() { # EARLIER_UNITS LATER_UNITS
@@ -31,8 +31,8 @@ order_in_files() { # UNIT KEY PATHS
   units_in "$(printf '%s\n' "$names" | tr '[:blank:]' '\n' | grep -v %)" Id
 }
 
-# A backslash continues a line of a unit file.
+# A backslash continues a line of a unit file. A linked file may lie on a disk that hangs, and the request must not wait for it.
 joined_lines() { # PATHS
   # shellcheck disable=SC2086
-  sed 's/\r$//' $1 2>/dev/null | sed ':join; /\\$/ { N; s/\\\n/ /; b join }'
+  run_within 3 sed 's/\r$//' $1 | sed ':join; /\\$/ { N; s/\\\n/ /; b join }'
 }

@@ -1,7 +1,7 @@
 /** Continues with a cluster that something other than this run has started, and reports the prerequisites that it lacks. */
 import { corosync, getResourceManagerUnit } from '../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
-import { logError } from '../../lib/debug-log.ts';
+import { logErrorAndUse } from '../../lib/debug-log.ts';
 import { formatLabelledList, joinClauses, joinNames, maxListedNames } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
@@ -31,7 +31,7 @@ export async function continueWithRunningCluster(
   context.adminRequests.acceptOnly([]);
   context.emit({ type: 'stack-found', when });
   const mayBeAlone = stack === 'corosync-alone' && !context.recover;
-  const warning = mayBeAlone ? warnIfCorosyncIsAlone(context).catch(logError) : undefined;
+  const warning = mayBeAlone ? warnIfCorosyncIsAlone(context) : undefined;
 
   const skipReason =
     when === 'during-wait' ? startedExternallyMessage : 'not waited for, because the cluster is already running';
@@ -50,7 +50,8 @@ export async function continueWithRunningCluster(
 
 /** Signals omit the type of a job, so only a query shows that somebody has requested pacemaker together with corosync. */
 async function warnIfCorosyncIsAlone(context: RunContext): Promise<void> {
-  const [manager] = await context.ports.systemd.list([getResourceManagerUnit(context.config)]);
+  const managerUnit = getResourceManagerUnit(context.config);
+  const [manager] = await context.ports.systemd.list([managerUnit]).catch(logErrorAndUse([]));
   const isQueued = manager?.job?.type === 'start' && !isGateShut(context);
   if (isUp(manager) || isQueued) return;
 

@@ -116,6 +116,22 @@ test.for<[owner: string, isOrdered: boolean, ofCheck: string, ofVolume: string]>
   await expectOrderOfApp(isOrdered, node, units);
 });
 
+test('the fallback requests the unit without such an order if a unit file lies on a disk that hangs', () => {
+  const fragmentPath = `/var/lib/site/${check}`;
+  const units: Units = {
+    ...usual,
+    [volume]: { activeState: 'failed', before: [check] },
+    [check]: { activeState: 'active', after: [volume], before: [app], fragmentPath },
+    [app]: { requires: [volume], after: [check] },
+  };
+  const node = nodeWith(units, `${app} follows`);
+  node.write(generatedDropInPath(check), `[Unit]\nAfter=${volume}\n`);
+  node.write(fragmentPath, `[Unit]\nAfter=${volume}\n`);
+  node.begin('disk-hangs');
+  expect(node.run('unpark').started).toContain(app);
+  expect(readAwaitedUnits(node)).toEqual([]);
+});
+
 test('a daemon gets such an order too', async () => {
   const units: Units = {
     [volume]: { activeState: 'failed', before: [storage] },
