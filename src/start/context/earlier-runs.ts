@@ -30,6 +30,8 @@ type Result =
   | 'rolled-back'
   /** A stop or conflict has reached a unit without a stop marker. The time follows its name. */
   | 'stopped-without-marker'
+  /** A run has ended while a required service between the daemons was still starting. */
+  | 'slow'
   /** A service has failed all its attempts. */
   | 'failed'
   /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */

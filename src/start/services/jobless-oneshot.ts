@@ -31,7 +31,7 @@ export async function followJoblessOneshot(
   requestedAt: Milliseconds,
 ): Promise<FinishedJob | undefined> {
   if (end.result !== 'dependency' || end.unit.service?.type !== 'oneshot') return end;
-  const hasBegun = isRunning(end.unit) || end.unit.inactiveExitAt > requestedAt;
+  const hasBegun = isStartUnderWay(end.unit) || end.unit.inactiveExitAt > requestedAt;
   if (!hasBegun) return end;
 
   const ending = await waitForEnd(context, start);
@@ -56,7 +56,7 @@ async function waitForEnd(context: RunContext, start: LimitedStart): Promise<'st
   context.unitStates.onChange(unit, noteSignal, listening.signal);
   const waitsWhile = (state: UnitState): boolean => {
     if (state.job && !isBeingStopped(state)) otherJobs.add(state.job.id);
-    return isRunning(state);
+    return isStartUnderWay(state);
   };
 
   const waitFor = (limit: Milliseconds): Promise<UnitState | undefined> =>
@@ -76,7 +76,7 @@ async function isStopLogged({ ports, stop }: RunContext, { id, inactiveExitAt }:
 }
 
 /** A oneshot passes through `deactivating` if it has commands for its stop. */
-function isRunning(state: UnitState): boolean {
+export function isStartUnderWay(state: UnitState): boolean {
   if (isAutoRestartPending(state) || isBeingStopped(state)) return false;
   return state.activeState === 'activating' || state.activeState === 'deactivating';
 }

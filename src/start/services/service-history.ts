@@ -34,6 +34,7 @@ import { findLostServices } from '../gate/stops/unmarked-stops.ts';
 import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { wasStoppedAfterTurn } from './later-stops.ts';
+import { isSlowService } from './slow-service.ts';
 
 export interface StaysDown {
   readonly is: 'stays-down';
@@ -251,9 +252,10 @@ async function hasFinishedForThisStart(
   return finishedAt > notBefore && isInThisBoot(finishedAt, ports.systemd);
 }
 
-/** A stop of the daemons since the first run repeats only the oneshots that they need. */
-function listStopsOfDaemons({ config, progress }: RunContext, unit: string, firstRunAt: Milliseconds): Milliseconds[] {
+/** A stop of the daemons since the first run repeats only the oneshots that they need, and none that has outlasted it. */
+function listStopsOfDaemons(context: RunContext, unit: string, firstRunAt: Milliseconds): Milliseconds[] {
+  const { config, progress } = context;
   const stops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
   const isAfterDaemons = listServicesAfterDaemons(config.services).some(service => service.unit === unit);
-  return isAfterDaemons ? stops.filter(time => time <= firstRunAt) : stops;
+  return isAfterDaemons || isSlowService(context, unit) ? stops.filter(time => time <= firstRunAt) : stops;
 }

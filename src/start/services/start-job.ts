@@ -33,6 +33,7 @@ import { watchRequestsOf } from '../gate/requested-services.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 import { followJoblessOneshot } from './jobless-oneshot.ts';
+import { leaveStartToNextRun } from './slow-service.ts';
 import {
   mayExceedStartLimit,
   readStartLimit,
@@ -196,7 +197,7 @@ export async function waitForStartJob(
   const end = await waitWhileRunning(context, start, job);
   if (end.result === 'lost') return await inferJobEnd(context, end, requestedAt);
   const followed = await followJoblessOneshot(context, start, end, requestedAt);
-  return followed ?? (await describeStartTimeout(context, unit, await readStartLimit(context, start.service)));
+  return followed ?? (await describeStartTimeout(context, start, await readStartLimit(context, start.service)));
 }
 
 async function waitWhileRunning(context: RunContext, start: StartAttempt, job: SystemdJob): Promise<JobOutcome> {
@@ -219,12 +220,13 @@ async function waitWhileRunning(context: RunContext, start: StartAttempt, job: S
     if ('result' in meanwhile) return meanwhile;
     isJobGone = meanwhile.every(state => state.job === undefined);
   }
-  return describeStartTimeout(context, unit, startLimit);
+  return describeStartTimeout(context, start, startLimit);
 }
 
-async function describeStartTimeout({ ports }: RunContext, unit: string, limit: StartLimit): Promise<JobOutcome> {
-  const timeout = createUnretryableFailure(limit.detail, limit.outcome);
-  return { result: 'start-timeout', unit: await ports.systemd.details(unit), timeout };
+async function describeStartTimeout(context: RunContext, start: LimitedStart, limit: StartLimit): Promise<JobOutcome> {
+  const outcome = leaveStartToNextRun(context, start) ? 'late' : limit.outcome;
+  const timeout = createUnretryableFailure(limit.detail, outcome);
+  return { result: 'start-timeout', unit: await context.ports.systemd.details(start.service.unit), timeout };
 }
 
 type QueueExit = 'running' | 'ended' | typeof timedOut;

@@ -35,6 +35,7 @@ import { listUntried } from '../gate/parking/premature-units.ts';
 import { omitStoppedWants } from '../gate/stops/stopped-wants.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
+import { listUnfinishedSlowServices } from '../services/slow-service.ts';
 import { requestUnitStart } from '../services/start-job.ts';
 import { getOptionalJobsLimit, giveUpOptionalJobs, listJobsOfOptionalServices } from './optional-jobs.ts';
 
@@ -129,6 +130,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     getGiveUpTime,
     listBlockingJobs: () => [
       ...[...ahead].flatMap(describeJob),
+      ...listUnfinishedSlowServices(context).map(unit => `${unit}/start`),
       ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
     delaysCorosync: () =>

@@ -60,7 +60,7 @@ test('any other typed run fails after five minutes', async () => {
 
 test.each([
   { order: 'waits for it', before: [pacemaker], code: 0, active: [corosync, pacemaker] },
-  { order: 'would not wait for it', before: [], code: 1, active: [] },
+  { order: 'would not wait for it', before: [], code: 124, active: [] },
 ])('between the daemons, it gives $code if pacemaker $order', async ({ before, code, active }) => {
   const file = 'version: 1\nservices: [corosync, drbd, pacemaker]';
   const node = await boot({ file, enabled: [{ ...drbd, before }], gated: [drbd.name] });

@@ -189,6 +189,14 @@ export async function lateBy(time: Milliseconds, options: BootOptions = {}): Pro
   return machine;
 }
 
+/** Restarts muster as systemd does, and returns the exit status of each run. */
+export async function runUntilEnd(machine: Boot, maxRuns = 10): Promise<number[]> {
+  const codes: number[] = [];
+  do codes.push((await machine.run('up')).code);
+  while (codes.at(-1) === 124 && codes.length < maxRuns);
+  return codes;
+}
+
 /** From now on, each query takes this long. */
 export function delayQueries({ world }: Boot, delay: Milliseconds): void {
   for (const query of ['list', 'unit', 'details'] as const) {

@@ -1,6 +1,7 @@
 /** An administrator acts while a required service before pacemaker hangs or keeps failing. */
 import { endsHeld, endsReady, neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
   boot,
   onDummies,
@@ -11,7 +12,7 @@ import {
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
-import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const config = 'version: 1\nservices: [login, corosync, pacemaker]\n';
@@ -164,7 +165,57 @@ const losesDependency: Life = {
 
 const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
 
+const asksForTime = `until test -e /run/repaired; do systemd-notify EXTEND_TIMEOUT_USEC=60000000; sleep 0.5; done`;
+const corosyncHasLeft: readonly Step[] = [
+  ...loginHangs,
+  withMuster(until('grep -qs "login.service/start" /run/muster/state.json')),
+  withMuster(isIn('corosync', 'inactive')),
+];
+const endsItsStart = [repair, isIn('login', 'inactive')] as const;
+const hasRunOnce = [startsOnce('login.service')];
+
+const outlastsCorosync: Life = {
+  title: 'pacemaker would not wait for a slow service',
+  suites: onDummies.suites,
+  config: 'version: 1\nservices: [corosync, login, pacemaker]\n',
+  site: {
+    'login.service': `[Unit]
+After=corosync.service
+[Service]
+Type=oneshot
+NotifyAccess=all
+TimeoutStartSec=5s
+ExecStart=/bin/sh -c '${asksForTime}'
+[Install]
+WantedBy=multi-user.target
+`,
+    'app.service': usesClusterAfter('pacemaker.service'),
+  },
+  events: [
+    {
+      title: 'the cluster starts after it',
+      steps: [...corosyncHasLeft, ...endsItsStart],
+      wanted: 'up',
+      checks: [endsReady, ...hasRunOnce],
+    },
+    {
+      title: 'a person starts the cluster',
+      steps: [...corosyncHasLeft, 'systemctl start pacemaker', waitFor('app.service'), ...endsItsStart],
+      wanted: 'up',
+      checks: hasRunOnce,
+    },
+    {
+      title: 'the fallback starts the cluster',
+      steps: [...corosyncHasLeft, breakMuster, waitFor('app.service'), ...endsItsStart],
+      wanted: 'up',
+      fallsBack: true,
+      checks: hasRunOnce,
+    },
+  ],
+};
+
 compareBesideEnable([
+  outlastsCorosync,
   hanging,
   failing,
   losesDependency,

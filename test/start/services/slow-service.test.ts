@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot, follows, runUntilEnd, type Boot } from '../gate/support/boot.ts';
+
+const sync: VirtualUnit = {
+  name: 'sync.service',
+  type: 'oneshot',
+  remainAfterExit: true,
+  timeoutStart: Infinity,
+  starts: [{ takes: 400_000 }],
+};
+
+function bootWith(changes: Partial<VirtualUnit> = {}, entry = 'sync', more = ''): Promise<Boot> {
+  const file = `version: 1\nservices: [corosync, ${entry}, pacemaker]\n${more}`;
+  return boot({ file, enabled: [{ ...sync, ...changes }, follows], gated: [sync.name] });
+}
+
+const activeUnits = (node: Boot): string[] => node.world.systemd.activeUnits([corosync, pacemaker, follows.name]);
+const countRequests = (node: Boot): number => node.requests().filter(request => request === 'start sync').length;
+
+test.for<[string, Partial<VirtualUnit>]>([
+  ['stays active', {}],
+  ['is inactive after its work', { remainAfterExit: false }],
+  ['is a daemon', { type: 'notify', remainAfterExit: false }],
+])('the cluster starts once a slow service that %s has ended its start', async ([, changes]) => {
+  const node = await bootWith(changes);
+  expect(await runUntilEnd(node)).toEqual([124, 0]);
+  expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
+  expect(node.startsOf(corosync)[1]).toBeGreaterThan(400_000);
+  expect(node.startsOf(follows.name)[0]).toBeGreaterThanOrEqual(node.startsOf(pacemaker)[0] ?? Infinity);
+  expect(countRequests(node)).toBe(1);
+});
+
+test('corosync stays down for as long as the service hangs', async () => {
+  const node = await bootWith({ starts: [{ ends: 'never' }] });
+  expect(await runUntilEnd(node, 4)).toEqual([124, 124, 124, 124]);
+  expect([node.startsOf(corosync).length, activeUnits(node)]).toEqual([1, []]);
+  expect((await node.run('up')).err).toContain('jobs that come before the cluster: sync.service/start');
+});
+
+test('a corosync that has to stay goes on waiting for the service', async () => {
+  const node = await bootWith({ starts: [{ takes: 1_000_000 }] }, 'sync', 'stack: { stopLoneCorosync: false }');
+  expect(await runUntilEnd(node)).toEqual([124, 124, 124, 0]);
+  expect([node.startsOf(corosync).length, activeUnits(node)]).toEqual([1, [corosync, pacemaker, follows.name]]);
+});
+
+test('a service that fails while corosync is down gets new attempts', async () => {
+  const node = await bootWith({ starts: [{ takes: 400_000, ends: { exitStatus: 1 } }, {}] });
+  expect(await runUntilEnd(node)).toEqual([124, 0]);
+});
+
+test('corosync does not come and go if the next start is slow too', async () => {
+  const node = await bootWith({ starts: [{ takes: 400_000, ends: { exitStatus: 1 } }] });
+  expect(await runUntilEnd(node)).toEqual([124, 1]);
+});
+
+test('a startTimeout still fails the boot', async () => {
+  expect(await runUntilEnd(await bootWith({}, '{ unit: sync, startTimeout: 1min }'))).toEqual([1]);
+});
+
+test('a stop of the cluster during the further wait keeps it down', async () => {
+  const node = await bootWith();
+  node.systemctl(350_000, 'stop', pacemaker);
+  expect(await runUntilEnd(node)).toEqual([124, 3]);
+  await node.pass(100_000);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
+});
