@@ -1,8 +1,13 @@
 # Orders a unit after its requirement if a reached target no longer does. src/start/gate/lost-orders.ts explains why.
 
+# Each requirement costs a search, and the requests must still fit into the two minutes of muster-unpark.service.
+search_limit=30
+
 # Prints `REQUIREMENT UNIT...` for the units that have waited for that requirement at boot, and would now start beside it.
 lost_orders() { # DEPENDENCIES ALL_STARTING_UNITS
   all_starting=$2
+  read_uptime
+  search_ends_at=$((now + search_limit * 100))
   # corosync requires sbd without an order on purpose.
   to_await=$(without 'sbd.service sbd_remote.service' "$1")
   direct_requirers=$(only "$2" "$(units_in "$to_await" RequiredBy,BoundBy)")
@@ -12,8 +17,14 @@ lost_orders() { # DEPENDENCIES ALL_STARTING_UNITS
   to_await=$(only "$to_await" "$(requirements_of "$unordered")")
   candidates=$(only "$(ordered_at_boot_after "$to_await")" "$(requirers_of "$unordered")")
   for requirement in $(only "$to_await" "$(requirements_of "$candidates")"); do
+    has_time_to_search || break
     print_lost_order "$requirement" "$(only "$candidates" "$(requirers_of "$requirement")")"
   done
+}
+
+has_time_to_search() {
+  read_uptime
+  [ "$now" -lt "$search_ends_at" ]
 }
 
 print_lost_order() { # REQUIREMENT REQUIRERS
@@ -62,7 +73,7 @@ reach_among() { # ALLOWED_UNITS UNITS PROPERTIES
 # Follows the orders that an enabled node has too. Only a unit that this boot has started has passed an order on.
 ordered_at_boot_after() { # UNITS
   passing_on=$1 level=$1 reached=''
-  while [ -n "$level" ]; do
+  while [ -n "$level" ] && has_time_to_search; do
     level=$(without "$reached" "$(units_in "$level" Before | grep -vxE "$own_units")")
     level=$(without "$(those_after_only_by_muster "$passing_on" "$level")" "$level")
     reached="$reached $level"

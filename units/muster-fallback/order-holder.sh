@@ -10,11 +10,12 @@ find_units_to_hold() { # UNITS
   other_units=$(without "$daemons" "$1")
   dependencies=$(units_in "$other_units" Wants,Requires,BindsTo | grep -vxE "$own_units")
   pulled_in_by_others=$(those_not_active "$(without "$daemons" "$dependencies")")
-  starting_too=$(without_devices "$(requested_with "$pulled_in_by_others")")
-  starting_with_daemons=$(without_devices "$(without "$daemons" "$(requested_with "$(only "$daemons" "$1")")")")
+  starting_too=$(requested_with "$pulled_in_by_others")
+  starting_with_daemons=$(without "$daemons" "$(requested_with "$(only "$daemons" "$1")")")
   all_dependencies="$starting_too $starting_with_daemons"
   orders_to_restore=$(lost_orders "$all_dependencies" "$1 $all_dependencies")
-  units_to_hold=$(without '' "$other_units $starting_too $(printf '%s\n' "$orders_to_restore" | sed 's/ .*//')")
+  awaited_units=$(printf '%s\n' "$orders_to_restore" | sed 's/ .*//')
+  units_to_hold=$(without '' "$other_units $(without_devices "$starting_too $awaited_units")")
 }
 
 # systemd cannot delay a device, and warns of such an order.

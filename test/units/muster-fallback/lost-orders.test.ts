@@ -132,6 +132,27 @@ test('the fallback requests the unit without such an order if a unit file lies o
   expect(readAwaitedUnits(node)).toEqual([]);
 });
 
+test('the fallback requests the unit without such an order once the search has taken 30 s', () => {
+  const node = nodeWith(usual, `${app} follows`);
+  node.beforeQueryOf(storage, () => node.write('/proc/uptime', '130.08 0.00\n'));
+  expect(node.run('unpark').started).toContain(app);
+  expect(readAwaitedUnits(node)).toEqual([]);
+});
+
+test('a unit also gets its order after a missing device, which no job of muster delays', async () => {
+  const disk = 'dev-sdb.device';
+  const units: Units = {
+    [pacemaker]: { activeState: 'active' },
+    [disk]: { before: [storage] },
+    [storage]: { activeState: 'active', after: [disk], before: [app] },
+    [app]: { requires: [disk], after: [storage] },
+  };
+  const node = nodeWith(units, `${app} follows`);
+  node.run('unpark');
+  expect([readAwaitedUnits(node), node.readWrittenSetting('Before')], 'the fallback').toEqual([[disk], [app]]);
+  expect(await askMuster(node, units, app), 'muster').toEqual([{ earlier: disk, later: app }]);
+});
+
 test('a daemon gets such an order too', async () => {
   const units: Units = {
     [volume]: { activeState: 'failed', before: [storage] },
