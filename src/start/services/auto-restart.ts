@@ -15,6 +15,7 @@ import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
+import { leaveStartToNextRun } from './slow-service.ts';
 
 /** systemd was still trying at the deadline (`late`), or when somebody stopped the cluster (`held`). */
 export type AutoRestartResult = 'active' | 'finished' | 'late' | 'held' | 'given-up';
@@ -43,7 +44,7 @@ export async function waitForAutoRestarts(
     emit({ type: 'service-observed', unit, status: 'unmet', reason: 'waits for systemd to start it again (Restart=)' });
 
   for (;;) {
-    const result = classify(details) ?? findEndOfWait(context, details, began);
+    const result = classify(details) ?? findEndOfWait(context, service, details, began);
     if (result) return result;
     if (await stopRequests.checkForHold()) return 'held';
     await changes.waitForChange(ports.clock, ports.clock.now() + pollIntervalMs, stop.signal);
@@ -61,17 +62,23 @@ function isFollowed(context: RunContext, service: Service): boolean {
 }
 
 /** Returns undefined for as long as muster follows a service that systemd has not given up. */
-function findEndOfWait(context: RunContext, details: UnitDetails, began: Milliseconds): AutoRestartResult | undefined {
+function findEndOfWait(
+  context: RunContext,
+  service: Service,
+  details: UnitDetails,
+  began: Milliseconds,
+): AutoRestartResult | undefined {
   const { config, ports } = context;
   if (details.name === getResourceManagerUnit(config)) {
     const waitedMs = ports.clock.now() - began;
     // A restart that begins after the run brings the parked services with it, but one that is under way does not.
     return waitedMs >= managerLimitMs && isAutoRestartPending(details) ? 'given-up' : undefined;
   }
-  return findEndOfWaitForService(context, details, began);
+  const end = findEndOfWaitForService(context, details, began);
+  return end === 'given-up' && leaveStartToNextRun(context, service) ? 'late' : end;
 }
 
-/** Only a service before corosync gets a further run, because corosync must not vote alone for ever. */
+/** The wait for a service between the daemons ends at the deadline, because corosync must not vote alone for ever. */
 export function findEndOfWaitForService(
   context: RunContext,
   service: UnitFacts,

@@ -1,20 +1,21 @@
 /**
- * A required service between the daemons may start for longer than corosync may vote alone. An enabled node would come
- * up, so the boot does not give up. The run ends and stops corosync, and the next one waits for the end of that start.
+ * A required service between the daemons may start or restart for longer than corosync may vote alone. An enabled node
+ * would come up, so the boot does not give up. The run stops corosync, and the next one waits for the service first.
  */
 import { corosync } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
+import { isAutoRestartPending } from '../../system/systemd/systemd.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { isStartUnderWay } from './jobless-oneshot.ts';
 import { comesBetweenDaemons } from './queued-job-order.ts';
-import type { LimitedStart } from './start-limit.ts';
 
-/** Call this at the limit of a start. Returns true if the next run goes on waiting for it. */
-export function leaveStartToNextRun(context: RunContext, { service, isHeld }: LimitedStart): boolean {
+/** Call this when the time for a start is over. Returns true if the next run goes on waiting for it. */
+export function leaveStartToNextRun(context: RunContext, service: Service): boolean {
   const { config, progress } = context;
   const { unit, startTimeout } = service;
-  if (!isBootRun(context) || isHeld || isBootWithRunningDaemons(context)) return false;
+  if (!isBootRun(context) || isBootWithRunningDaemons(context)) return false;
   if (!blocksNextServices(service) || startTimeout !== undefined || !comesBetweenDaemons(unit, config)) return false;
   // The stop of corosync may be what fails this service, and corosync must not come and go for ever.
   if (isSlowService(context, unit) && progress.requested.has(corosync)) return false;
@@ -28,8 +29,8 @@ export function isSlowService({ progress }: RunContext, unit: string): boolean {
   return progress.earlierRuns.have('slow', unit);
 }
 
-/** Returns the slow services that are still starting. corosync stays down meanwhile. */
+/** Returns the slow services that systemd is still trying to start. corosync stays down meanwhile. */
 export function listUnfinishedSlowServices({ progress, unitStates }: RunContext): string[] {
   const states = progress.earlierRuns.list('slow').flatMap(unit => unitStates.get(unit) ?? []);
-  return states.filter(isStartUnderWay).map(({ name }) => name);
+  return states.filter(state => isStartUnderWay(state) || isAutoRestartPending(state)).map(({ name }) => name);
 }

@@ -224,7 +224,7 @@ async function waitWhileRunning(context: RunContext, start: StartAttempt, job: S
 }
 
 async function describeStartTimeout(context: RunContext, start: LimitedStart, limit: StartLimit): Promise<JobOutcome> {
-  const outcome = leaveStartToNextRun(context, start) ? 'late' : limit.outcome;
+  const outcome = !start.isHeld && leaveStartToNextRun(context, start.service) ? 'late' : limit.outcome;
   const timeout = createUnretryableFailure(limit.detail, outcome);
   return { result: 'start-timeout', unit: await context.ports.systemd.details(start.service.unit), timeout };
 }

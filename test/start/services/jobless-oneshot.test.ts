@@ -3,7 +3,7 @@ import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { node } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { formatLoggedEnd } from '../../system/systemd/support/logged-ends.ts';
-import { lateBy, runUntilEnd, waitsForData } from '../gate/support/boot.ts';
+import { lateBy, runRepeatedly, waitsForData } from '../gate/support/boot.ts';
 
 const helper: VirtualUnit = {
   name: 'helper.service',
@@ -77,7 +77,7 @@ test('corosync does not vote alone for as long as such a oneshot between the dae
   expect(machine.ports.clock.now()).toBeLessThan(3_000_000);
   expect(await machine.ports.systemd.unit(corosync)).toMatchObject({ activeState: 'inactive' });
 
-  await runUntilEnd(machine);
+  await runRepeatedly(machine);
   expect(machine.startsOf(pacemaker)).toEqual([expect.toSatisfy((time: number) => time > 3_000_000)]);
   expect(machine.requests().filter(request => request === 'start import')).toHaveLength(1);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { boot, follows, runUntilEnd, type Boot } from '../gate/support/boot.ts';
+import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot, follows, runRepeatedly, type Boot } from '../gate/support/boot.ts';
 
 const sync: VirtualUnit = {
   name: 'sync.service',
@@ -25,7 +25,7 @@ test.for<[string, Partial<VirtualUnit>]>([
   ['is a daemon', { type: 'notify', remainAfterExit: false }],
 ])('the cluster starts once a slow service that %s has ended its start', async ([, changes]) => {
   const node = await bootWith(changes);
-  expect(await runUntilEnd(node)).toEqual([124, 0]);
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
   expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
   expect(node.startsOf(corosync)[1]).toBeGreaterThan(400_000);
   expect(node.startsOf(follows.name)[0]).toBeGreaterThanOrEqual(node.startsOf(pacemaker)[0] ?? Infinity);
@@ -34,35 +34,57 @@ test.for<[string, Partial<VirtualUnit>]>([
 
 test('corosync stays down for as long as the service hangs', async () => {
   const node = await bootWith({ starts: [{ ends: 'never' }] });
-  expect(await runUntilEnd(node, 4)).toEqual([124, 124, 124, 124]);
+  expect(await runRepeatedly(node, 4)).toEqual([124, 124, 124, 124]);
   expect([node.startsOf(corosync).length, activeUnits(node)]).toEqual([1, []]);
   expect((await node.run('up')).err).toContain('jobs that come before the cluster: sync.service/start');
 });
 
 test('a corosync that has to stay goes on waiting for the service', async () => {
   const node = await bootWith({ starts: [{ takes: 1_000_000 }] }, 'sync', 'stack: { stopLoneCorosync: false }');
-  expect(await runUntilEnd(node)).toEqual([124, 124, 124, 0]);
+  expect(await runRepeatedly(node)).toEqual([124, 124, 124, 0]);
   expect([node.startsOf(corosync).length, activeUnits(node)]).toEqual([1, [corosync, pacemaker, follows.name]]);
 });
 
 test('a service that fails while corosync is down gets new attempts', async () => {
   const node = await bootWith({ starts: [{ takes: 400_000, ends: { exitStatus: 1 } }, {}] });
-  expect(await runUntilEnd(node)).toEqual([124, 0]);
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
 });
 
 test('corosync does not come and go if the next start is slow too', async () => {
   const node = await bootWith({ starts: [{ takes: 400_000, ends: { exitStatus: 1 } }] });
-  expect(await runUntilEnd(node)).toEqual([124, 1]);
+  expect(await runRepeatedly(node)).toEqual([124, 1]);
+});
+
+const fails: StartScript = { takes: 10, ends: { exitStatus: 1 } };
+const restarting = { restartAfter: 20_000, starts: [...Array.from({ length: 50 }, () => fails), {}] };
+const ofCorosync = { requires: [corosync], after: [corosync] };
+
+test('the cluster starts once Restart= has brought the service up after the deadline', async () => {
+  const node = await bootWith(restarting);
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
+  expect(node.startsOf(corosync)).toEqual([300, expect.toSatisfy((time: number) => time > 900_000)]);
+});
+
+test.for([true, false])('it also does if the service requires corosync (stopLoneCorosync: %s)', async stops => {
+  const node = await bootWith({ ...restarting, ...ofCorosync }, 'sync', `stack: { stopLoneCorosync: ${stops} }`);
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
+  expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
+});
+
+test('such a service is given up if it also keeps failing with the second corosync', async () => {
+  const node = await bootWith({ ...restarting, ...ofCorosync, starts: [fails] });
+  expect([await runRepeatedly(node), node.startsOf(corosync).length]).toEqual([[124, 1], 2]);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
 });
 
 test('a startTimeout still fails the boot', async () => {
-  expect(await runUntilEnd(await bootWith({}, '{ unit: sync, startTimeout: 1min }'))).toEqual([1]);
+  expect(await runRepeatedly(await bootWith({}, '{ unit: sync, startTimeout: 1min }'))).toEqual([1]);
 });
 
 test('a stop of the cluster during the further wait keeps it down', async () => {
   const node = await bootWith();
   node.systemctl(350_000, 'stop', pacemaker);
-  expect(await runUntilEnd(node)).toEqual([124, 3]);
+  expect(await runRepeatedly(node)).toEqual([124, 3]);
   await node.pass(100_000);
   expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
 });

@@ -4,6 +4,7 @@ import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { enablementSymlinkPath } from '../../../src/start/gate/cluster-enabled.ts';
 import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot, type Boot } from '../gate/support/boot.ts';
+import { runUntilEnd } from '../support/verifying.ts';
 
 const login = 'login.service';
 const daemons = [corosync, pacemaker];
@@ -63,13 +64,6 @@ test.each([
 test('the cluster does not wait for an optional service', async () => {
   expect(await readCodeAndDaemons(await bootAndStop(hangs, '{ unit: login, required: false }'))).toEqual([0, daemons]);
 });
-
-async function runUntilEnd(node: Boot): Promise<number> {
-  for (let runs = 1; ; runs += 1) {
-    const { code } = await node.run('up');
-    if (code !== 124 || runs === 3) return code;
-  }
-}
 
 test('a oneshot whose new start spans two runs brings the cluster when it ends', async () => {
   const node = await bootAndStop({ type: 'oneshot', starts: [{ ends: 'never' }, { takes: 60_000 }] });
@@ -191,13 +185,12 @@ describe('a required service between the daemons', () => {
     expect(node.world.systemd.activeUnits(daemons)).toEqual(daemons);
   });
 
-  test.each<[string, Partial<VirtualUnit>, string | undefined, number]>([
+  test.each<[string, Partial<VirtualUnit>, string, number]>([
     ['it stays stopped', hangs, dlm, 1],
-    ['it never recovers', { restartAfter: 20_000, starts: [fails] }, undefined, 1],
     ['somebody stops the cluster', hangs, corosync, 3],
   ])('does not leave corosync alone for good if %s', async (_, unit, stopped, code) => {
     const node = await bootWithDlm(unit);
-    if (stopped) node.systemctl(30_000, 'stop', stopped);
+    node.systemctl(30_000, 'stop', stopped);
     expect(await readCodeAndDaemons(node)).toEqual([code, []]);
   });
 });

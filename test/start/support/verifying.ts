@@ -1,7 +1,7 @@
 /** A boot whose daemons are active at once, and whose verification takes minutes. */
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import { boot, type Boot, type BootOptions } from '../gate/support/boot.ts';
+import { boot, type Boot, runRepeatedly, type BootOptions } from '../gate/support/boot.ts';
 
 export const app = { name: 'app.service', type: 'simple', after: [pacemaker] } as const;
 const web = { ...app, name: 'web.service' } as const;
@@ -40,10 +40,8 @@ export function webWaitsForData(earlier: string, first = ''): string {
 }
 
 /** Repeats the run as systemd does, and returns the last exit status. */
-export async function runUntilEnd(node: Boot, runsLeft = 5): Promise<number> {
-  const { code } = await node.run('up');
-  await node.pass(1000);
-  return code === 124 && runsLeft > 1 ? runUntilEnd(node, runsLeft - 1) : code;
+export async function runUntilEnd(node: Boot, maxRuns = 5): Promise<number | undefined> {
+  return (await runRepeatedly(node, maxRuns)).at(-1);
 }
 
 /** The simulation has no SIGKILL, so this undoes what the run has written after its SIGTERM. */

@@ -190,11 +190,10 @@ export async function lateBy(time: Milliseconds, options: BootOptions = {}): Pro
 }
 
 /** Restarts muster as systemd does, and returns the exit status of each run. */
-export async function runUntilEnd(machine: Boot, maxRuns = 10): Promise<number[]> {
-  const codes: number[] = [];
-  do codes.push((await machine.run('up')).code);
-  while (codes.at(-1) === 124 && codes.length < maxRuns);
-  return codes;
+export async function runRepeatedly(machine: Boot, runsLeft = 5): Promise<number[]> {
+  const { code } = await machine.run('up');
+  await machine.pass(1000);
+  return code === 124 && runsLeft > 1 ? [code, ...(await runRepeatedly(machine, runsLeft - 1))] : [code];
 }
 
 /** From now on, each query takes this long. */

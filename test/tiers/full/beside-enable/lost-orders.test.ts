@@ -8,6 +8,7 @@ import {
   onDummies,
   parksSoon,
   sanReturns,
+  waitFor,
   withMuster,
   type Event,
   type Life,
@@ -109,6 +110,31 @@ const isParkedWithIndirectRequirement: Life = {
   },
 };
 
+/** muster orders these services too, so the fallback has to find the site's order in the unit files. */
+const isOrderedThroughService: Life = {
+  ...keepsFailing,
+  title: 'such a unit after an ordered service',
+  config: services('corosync, pacemaker, { unit: volume, required: false }, mirror, { unit: agent, requires: [san] }'),
+  site: {
+    'volume.service': oneshot({ unit: ['After=pacemaker.service'], start: 'sleep 1; false' }),
+    'mirror.service': oneshot({ unit: ['After=pacemaker.service \\', '  volume.service'] }),
+    'agent.service': oneshot({ unit: ['After=pacemaker.service'] }),
+    'app.service': oneshot({ unit: ['After=mirror.service agent.service', 'Requires=volume.service'] }),
+  },
+  files: {},
+  arrange: 'true',
+  events: [
+    {
+      title: 'stays down if the fallback starts it',
+      steps: ['rm -f /srv/san', boot, waitFor('mirror.service'), breakMuster, waitFor('agent.service')],
+      wanted: 'up',
+      fallsBack: true,
+      fallbackMessage: 'so systemd has started the remaining units',
+      checks: [neverStarts('app.service')],
+    },
+  ],
+};
+
 /** The enabled node makes no second attempt, so the service is none of the units that both nodes compare. */
 const failsOnce: Life = {
   ...keepsFailing,
@@ -197,6 +223,7 @@ compareBesideEnable([
   isParked,
   isParkedAfterService,
   isParkedWithIndirectRequirement,
+  isOrderedThroughService,
   failsOnce,
   comesFirstAndFailsOnce,
   daemonStaysDown,

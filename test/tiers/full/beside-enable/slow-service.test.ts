@@ -163,6 +163,7 @@ const losesDependency: Life = {
   ],
 };
 
+const secondCorosyncRuns = withMuster(until('[ "$(journalctl -b -u corosync | grep -c "Started ")" -ge 2 ]'));
 const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
 
 const asksForTime = `until test -e /run/repaired; do systemd-notify EXTEND_TIMEOUT_USEC=60000000; sleep 0.5; done`;
@@ -225,6 +226,10 @@ compareBesideEnable([
     [...loginHangs, ...stopLogin, ...startLogin],
   ),
   betweenDaemons('it recovers through Restart=', keepsFailing, [boot, musterFollowsRestarts, repair]),
+  {
+    ...betweenDaemons('it recovers only after the deadline', keepsFailing, [boot, secondCorosyncRuns, repair]),
+    config: 'version: 1\nservices: [corosync, login, pacemaker]\ndeadline: 10s\n',
+  },
   // systemd applies the limit to each command.
   betweenDaemons(
     'it outlasts its limit',
