@@ -1,11 +1,10 @@
 /** Continues with a cluster that something other than this run has started, and reports the prerequisites that it lacks. */
-import { corosync, getResourceManagerUnit } from '../../cluster/unit-names.ts';
+import { corosync } from '../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
-import { logErrorAndUse } from '../../lib/debug-log.ts';
 import { formatLabelledList, joinClauses, joinNames, maxListedNames } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
-import { emitWarning, isBootRun, isGateShut, type ClusterStackState, type RunContext } from '../context/run-context.ts';
+import { emitWarning, isBootRun, type ClusterStackState, type RunContext } from '../context/run-context.ts';
 import type { OutsideStartTime } from '../events/run-event.ts';
 import { startAndVerify } from '../services/start-in-order.ts';
 import { listSkippedPrerequisites } from '../services/start-results.ts';
@@ -30,30 +29,25 @@ export async function continueWithRunningCluster(
   const { config, dryRun } = context;
   context.adminRequests.acceptOnly([]);
   context.emit({ type: 'stack-found', when });
-  const mayBeAlone = stack === 'corosync-alone' && !context.recover;
-  const warning = mayBeAlone ? warnIfCorosyncIsAlone(context) : undefined;
+  if (stack === 'corosync-alone' && !context.recover) warnIfCorosyncWasAlone(context);
 
   const skipReason =
     when === 'during-wait' ? startedExternallyMessage : 'not waited for, because the cluster is already running';
   const checking = waiter.watchlist.checkOnce(listAwaitedBy(context, dryRun ? [] : config.services), skipReason);
   if (dryRun) {
-    await warning;
     const outcome = listSkippedPrerequisites(context).length > 0 ? 'degraded' : 'ready';
     const reason = 'dry run: the cluster is already running; muster up would start what is down';
     return degradeIfUnmet(context, { outcome, reason, advice: '' }, when, await checking);
   }
 
-  const [unmet, ending] = await Promise.all([checking, startAndVerify(context, waiter), warning]);
+  const [unmet, ending] = await Promise.all([checking, startAndVerify(context, waiter)]);
   warnOfUnmet(context, waiter.watchlist, when, unmet);
   return degradeIfUnmet(context, ending, when, unmet);
 }
 
-/** Signals omit the type of a job, so only a query shows that somebody has requested pacemaker together with corosync. */
-async function warnIfCorosyncIsAlone(context: RunContext): Promise<void> {
-  const managerUnit = getResourceManagerUnit(context.config);
-  const [manager] = await context.ports.systemd.list([managerUnit]).catch(logErrorAndUse([]));
-  const isQueued = manager?.job?.type === 'start' && !isGateShut(context);
-  if (isUp(manager) || isQueued) return;
+/** pacemaker follows a corosync that starts during this run at once, and `pcs cluster start` requests them in that way. */
+function warnIfCorosyncWasAlone(context: RunContext): void {
+  if (!isUp(context.progress.unitFacts.get(corosync))) return;
 
   const message = `${corosync} was already running without pacemaker, so this node votes and its peers may fence it. muster starts pacemaker without waiting, unless that was stopped on purpose`;
   const remedy =

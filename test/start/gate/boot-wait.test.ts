@@ -122,28 +122,11 @@ describe('a request for a daemon', () => {
     expect(await reportOf(node)).not.toContain('corosync-alone');
   });
 
-  test('for pacemaker after parking gives no warning that corosync is alone', async () => {
+  test.each([corosync, pacemaker])('after parking gives no warning that corosync is alone: %s', async unit => {
     const node = await lateBy(600_000);
-    node.systemctl(100_100, 'start', pacemaker);
+    node.systemctl(100_100, 'start', unit);
     await node.run('up');
     expect(await reportOf(node)).not.toContain('corosync-alone');
-  });
-
-  test('for corosync alone gives that warning even if the query for pacemaker fails', async () => {
-    const node = await lateBy(600_000);
-    const { systemd } = node.ports;
-    const list = systemd.list.bind(systemd);
-    let hasFailed = false;
-    vi.spyOn(systemd, 'list').mockImplementation(names => {
-      const isQueryOfWarning = node.started().includes(corosync) && names.join() === pacemaker;
-      if (hasFailed || !isQueryOfWarning) return list(names);
-      hasFailed = true;
-      return Promise.reject(new Error('no answer'));
-    });
-    node.systemctl(100_100, 'start', corosync);
-    await node.run('up');
-    expect(hasFailed).toBe(true);
-    expect(await reportOf(node)).toContain('corosync-alone');
   });
 
   test('skips no prerequisite in the first seconds, and does not block the boot', async () => {

@@ -169,7 +169,7 @@ describe('somebody else starts the stack while the prerequisites are awaited', (
       needs,
       happens: { '3s': admin('start', 'corosync') },
       comes: ['3.3s start pacemaker', '3.3s start pcsd', '5.3s degraded 0'],
-      tells: ['prerequisite-skipped a 3.3s', 'finding 3.3s'],
+      tells: ['prerequisite-skipped a 3.3s'],
     },
     {
       title: 'pacemaker, which pulls in corosync: the job is joined, not doubled',

@@ -214,6 +214,12 @@ compareBesideEnable([
         wanted: 'up',
         checks: [warnsOnlyOfSan],
       },
+      {
+        title: 'nor do the two requests of pcs cluster start',
+        steps: [...bootAndPark, 'systemctl start corosync; systemctl start pacemaker'],
+        wanted: 'up',
+        checks: [warnsOnlyOfSan],
+      },
     ],
   },
 ]);
