@@ -23,8 +23,8 @@ export const configDefaults = {
   backoff: { initial: 2000, max: 30_000, factor: 2, jitter: true } satisfies BackoffSettings,
   readyTimeout: 3 * minute,
   /**
-   * corosync-qdevice gets one attempt and short time limits, because pacemaker starts after it and must not be delayed.
-   * If it fails, systemd restarts it (Restart=on-failure).
+   * An optional corosync-qdevice gets one attempt and short time limits, because pacemaker starts after it and must not
+   * be delayed. If it fails, systemd restarts it (Restart=on-failure).
    */
   qdevice: { attempts: 1, startTimeout: 10_000, readyTimeout: 30_000 },
   polling: { initial: 250, factor: 1.5, every: 2000, jitter: true } satisfies PollingSchedule,
@@ -254,12 +254,12 @@ export const serviceNameSchema = annotateSchema(z.string(), {
 export const serviceSchema = z.strictObject({
   unit: serviceNameSchema,
   attempts: count(
-    'how often to start it, unless another attempt cannot help; for corosync-qdevice `1`',
+    'how often to start it, unless another attempt cannot help; for an optional corosync-qdevice `1`',
     configDefaults.attempts,
   ),
   backoff: field(serviceBackoff.check(initialNotAboveMax))('the pauses between attempts'),
   startTimeout: time(
-    'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, or at boot as long as systemd lets it start; for corosync-qdevice `10s`',
+    'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, or at boot as long as systemd lets it start; for an optional corosync-qdevice `10s`',
   ),
   // `ready` holds a condition such as `{ tcp: … }`. The schema accepts any value, because `parseServices` validates it.
   ready: annotateSchema(z.optional(z.unknown()), {
@@ -267,7 +267,7 @@ export const serviceSchema = z.strictObject({
     examples: [{ tcp: '127.0.0.1:2224' }],
   }),
   readyTimeout: time(
-    'how long an active service may take to become ready; for corosync-qdevice `30s`',
+    'how long an active service may take to become ready; for an optional corosync-qdevice `30s`',
     configDefaults.readyTimeout,
   ),
   requires: names(
@@ -323,7 +323,10 @@ export function applyServiceDefaults(
   settings: PartialSettings<ServiceFields>,
   ready?: Service['ready'],
 ): Service {
-  const unitDefaults = unit === qdevice ? configDefaults.qdevice : undefined;
+  // corosync-qdevice is optional by default, so that pacemaker starts even if it fails. A node without the quorum
+  // device's vote is better than no node.
+  const required = settings.required ?? unit !== qdevice;
+  const unitDefaults = unit === qdevice && !required ? configDefaults.qdevice : undefined;
   return {
     unit,
     attempts: settings.attempts ?? unitDefaults?.attempts ?? configDefaults.attempts,
@@ -332,9 +335,7 @@ export function applyServiceDefaults(
     ready,
     readyTimeout: settings.readyTimeout ?? unitDefaults?.readyTimeout ?? configDefaults.readyTimeout,
     requires: settings.requires ?? [],
-    // corosync-qdevice is optional by default, so that pacemaker starts even if it fails. A node without the quorum
-    // device's vote is better than no node.
-    required: settings.required ?? unit !== qdevice,
+    required,
     evenIfHeld: settings.evenIfHeld ?? unit === 'pcsd.service',
   };
 }

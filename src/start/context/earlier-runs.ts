@@ -32,6 +32,8 @@ type Result =
   | 'stopped-without-marker'
   /** A run has ended while a required service between the daemons was still starting. */
   | 'slow'
+  /** A run has stopped a corosync that was running without pacemaker. */
+  | 'stopped-alone'
   /** A service has failed all its attempts. */
   | 'failed'
   /** A service with `evenIfHeld` has failed before its turn, at which it gets new attempts. */

@@ -152,10 +152,7 @@ export class RunProgress {
   /** The number of times that this run has requested each unit. */
   readonly attempts = new Map<string, number>();
 
-  /**
-   * True until the run asks systemd to start a service. If a run at boot fails before that, systemd can safely restart
-   * muster, because no service is half started.
-   */
+  /** True until the run asks systemd to start a service. */
   get hasRequestedNothing(): boolean {
     return this.attempts.size === 0;
   }

@@ -108,10 +108,11 @@ async function retryWhileStackFails(
       if (await isWaitingForPeers(context)) return giveUp('left as it is: its peers need this node for their quorum');
     }
 
+    const willRetry = !isLast;
     const result = await queue.rollback.perform({
-      stopStack: request => rollBackStartedStack(context, stack, request),
+      stopStack: request => rollBackStartedStack(context, stack, request, { willRetry }),
       requestStop: unit => stopRequests.requestOwnStop(unit),
-      willRetry: !isLast,
+      willRetry,
     });
     const isRolledBack = result.hasBegun === true;
     if (isLast || !(await mayRetryAfter(result, context))) return { ...giveUp(describeRollback(result)), isRolledBack };

@@ -8,7 +8,13 @@ import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
 import { createAbortScope, untilAborted } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isAutoRestartPending, isUp, type UnitDetails, type UnitFacts } from '../../system/systemd/systemd.ts';
+import {
+  isAutoRestartPending,
+  isInactive,
+  isUp,
+  type UnitDetails,
+  type UnitFacts,
+} from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
 import { isBootRun, listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
@@ -114,9 +120,13 @@ export async function waitForDaemonsToReturn(context: RunContext): Promise<boole
   const daemon = findLastClusterDaemon(listServiceUnits(config));
   if (daemon === undefined || !isBootRun(context)) return false;
 
-  const giveUpAt = ports.clock.now() + managerLimitMs;
+  const began = ports.clock.now();
   while (!isBootWithRunningDaemons(context)) {
-    if (ports.clock.now() >= giveUpAt || isDownWithoutRestart(await ports.systemd.unit(daemon))) return false;
+    const state = await ports.systemd.unit(daemon);
+    // A restart that is under way would not bring the parked services with it.
+    const isStarting = state.job !== undefined && (isInactive(state) || state.activeState === 'activating');
+    const giveUpAt = began + (isStarting ? Math.max(config.deadline, managerLimitMs) : managerLimitMs);
+    if (ports.clock.now() >= giveUpAt || isDownWithoutRestart(state)) return false;
     await wakeup.waitForChange(ports.clock, giveUpAt, stop.signal);
   }
   return true;

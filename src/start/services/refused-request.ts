@@ -2,7 +2,7 @@
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { SystemdRefusal } from '../../system/systemd/systemd.ts';
-import type { RunContext } from '../context/run-context.ts';
+import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import type { RetryCheck } from './retry-check.ts';
 import {
@@ -50,6 +50,7 @@ async function waitForStopJob(
   if (!(await waitUntilUnitHasNoJob(context, stoppingUnit, began + limit, stop.signal)))
     return createUnretryableFailure(
       `${stoppingUnit} still stops after ${formatDuration(limit)}, and systemd refuses the start until it has`,
+      isBootRun(context) ? 'late' : 'failed',
     );
 
   start.queueTime -= ports.clock.now() - began;

@@ -2,7 +2,7 @@
  * A service of muster.yaml may have run before its turn: by systemd, as a unit that another one needs, or in an earlier
  * run of the same boot. A second run may fail, as `ip link add` does, or may overrule somebody's stop.
  */
-import { clusterDaemonUnits, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isInThisBoot } from '../../system/systemd/earlier-boots.ts';
@@ -34,7 +34,6 @@ import { findLostServices } from '../gate/stops/unmarked-stops.ts';
 import { getServiceId, listDispensableServices } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { wasStoppedAfterTurn } from './later-stops.ts';
-import { isSlowService } from './slow-service.ts';
 
 export interface StaysDown {
   readonly is: 'stays-down';
@@ -252,10 +251,13 @@ async function hasFinishedForThisStart(
   return finishedAt > notBefore && isInThisBoot(finishedAt, ports.systemd);
 }
 
-/** A stop of the daemons since the first run repeats only the oneshots that they need, and none that has outlasted it. */
-function listStopsOfDaemons(context: RunContext, unit: string, firstRunAt: Milliseconds): Milliseconds[] {
-  const { config, progress } = context;
+/** A stop of the daemons since the first run repeats only the oneshots that they need. */
+function listStopsOfDaemons({ config, progress }: RunContext, unit: string, firstRunAt: Milliseconds): Milliseconds[] {
   const stops = clusterDaemonUnits.map(daemon => progress.unitFacts.get(daemon)?.activeExitAt ?? 0);
   const isAfterDaemons = listServicesAfterDaemons(config.services).some(service => service.unit === unit);
-  return isAfterDaemons || isSlowService(context, unit) ? stops.filter(time => time <= firstRunAt) : stops;
+  // An enabled node would still run the corosync that muster has stopped, so only work inside of that corosync is lost.
+  const { requires = [], bindsTo = [] } = progress.unitFacts.get(unit) ?? {};
+  const outlastsOwnStop =
+    progress.earlierRuns.have('stopped-alone', corosync) && ![...requires, ...bindsTo].includes(corosync);
+  return isAfterDaemons || outlastsOwnStop ? stops.filter(time => time <= firstRunAt) : stops;
 }

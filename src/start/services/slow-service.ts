@@ -18,15 +18,10 @@ export function leaveStartToNextRun(context: RunContext, service: Service): bool
   if (!isBootRun(context) || isBootWithRunningDaemons(context)) return false;
   if (!blocksNextServices(service) || startTimeout !== undefined || !comesBetweenDaemons(unit, config)) return false;
   // The stop of corosync may be what fails this service, and corosync must not come and go for ever.
-  if (isSlowService(context, unit) && progress.requested.has(corosync)) return false;
+  if (progress.earlierRuns.have('slow', unit) && progress.requested.has(corosync)) return false;
 
   progress.earlierRuns.record('slow', unit);
   return true;
-}
-
-/** True if an earlier run has left the start of this service to the later ones. */
-export function isSlowService({ progress }: RunContext, unit: string): boolean {
-  return progress.earlierRuns.have('slow', unit);
 }
 
 /** Returns the slow services that systemd is still trying to start. corosync stays down meanwhile. */

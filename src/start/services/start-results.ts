@@ -16,16 +16,17 @@ import { findFinishedOneshots } from '../gate/parking/unit-results.ts';
 import { rememberCancelledStart } from '../gate/stops/unmarked-stops.ts';
 import {
   createUnitFailureEnding,
-  isRetriedAtBoot,
   recoverCommand,
   restartClusterCommand,
   suggestCheckCommand,
+  willSystemdRestartMuster,
   type FailedService,
   type RunEnding,
 } from '../run/ending.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import type { ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
+import { comesBeforeDaemons } from './queued-job-order.ts';
 import { failedAgain, type ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
 
@@ -186,8 +187,10 @@ export class StartResults {
 
     // If one service has failed its readiness check and another did not start, report the first. It may be the reason
     // why the later one did not start. But a boot has to go on waiting for a service that is only late.
-    const retriesAtBoot =
-      startFailure !== undefined && isRetriedAtBoot(startFailure) && isBootWithRunningDaemons(context);
+    const isLate = startFailure !== undefined && willSystemdRestartMuster(context, startFailure);
+    const isBeforeCluster = failed.every(({ unit }) => comesBeforeDaemons(unit, context.config));
+    if (isLate && isBeforeCluster && getClusterStackState(context) === 'down') return startFailure;
+    const retriesAtBoot = isLate && isBootWithRunningDaemons(context);
     const later = listServicesAfterDaemons(context.config.services).map(({ unit }) => unit);
     const isDecisive = ({ unit }: FailedService): boolean =>
       required.includes(unit) && !(retriesAtBoot && later.includes(unit));

@@ -104,11 +104,12 @@ async function describeUsersOfCorosync({ config, ports }: RunContext): Promise<s
 
 /** Stops a corosync that runs without pacemaker, and resolves with the reason if it did not stop. */
 async function stopCorosync(context: RunContext, { job }: UnitState, outcome: RunOutcome): Promise<string | undefined> {
-  const { ports, emit, finished } = context;
+  const { ports, progress, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
   // After a kill, the note would make the next run ignore the stop that holds this node too.
   if (outcome !== 'held') await recordStopByThisInvocation(context);
   await recordOwnStop(context);
+  progress.earlierRuns.record('stopped-alone', corosync);
 
   // Cancel corosync's unfinished start job first, because it would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);

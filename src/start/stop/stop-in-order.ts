@@ -63,20 +63,22 @@ const blockingStartTimeoutMs: Milliseconds = 10_000;
 /**
  * Stops `units`, given in start order, in reverse. If one does not stop within its TimeoutStopSec=, the rest keeps
  * running. It never kills a process or cancels a job, and never stops corosync while pacemaker may still run. It
- * rejects on abort, but systemd still finishes a stop that was already requested.
+ * rejects on abort, but systemd still finishes a stop that was already requested. `daemonGrace` prolongs the limit of a daemon.
  */
 export async function stopUnitsInReverseOrder(
   units: readonly string[],
   ports: Ports,
   report: ReportStep,
   signal: AbortSignal,
+  daemonGrace: Milliseconds = stopGraceMs,
 ): Promise<ServiceStopResult[]> {
   const services: ServiceStopResult[] = [];
   for (const unit of units.toReversed()) {
     const stuck = services.some(({ result }) => result === 'failed');
+    const grace = clusterDaemonUnits.includes(unit) ? daemonGrace : stopGraceMs;
     const stopped: ServiceStopResult = stuck
       ? { unit, result: 'not asked', tookMs: null, detail: '' }
-      : await stopUnit(unit, ports, report, signal);
+      : await stopUnit({ unit, grace }, ports, report, signal);
     services.push(stopped);
     report({ is: 'ended', ...stopped });
   }
@@ -94,7 +96,7 @@ const createFailedStop = (unit: string, detail: string): ServiceStopResult => ({
 });
 
 async function stopUnit(
-  unit: string,
+  { unit, grace }: { readonly unit: string; readonly grace: Milliseconds },
   ports: Ports,
   report: ReportStep,
   signal: AbortSignal,
@@ -121,12 +123,9 @@ async function stopUnit(
 
   using checking = createAbortScope(signal);
   if (isManager(unit)) reportResources(unit, ports, report, checking.signal).catch(logError);
-  const ended = await withTimeout(request.job.ended, limit + stopGraceMs, clock, signal);
+  const ended = await withTimeout(request.job.ended, limit + grace, clock, signal);
   if (ended === timedOut)
-    return createFailedStop(
-      unit,
-      `it is still stopping after ${formatDuration(limit + stopGraceMs)}, and systemd continues`,
-    );
+    return createFailedStop(unit, `it is still stopping after ${formatDuration(limit + grace)}, and systemd continues`);
   return classifyStopResult(unit, ended, limit, Math.round(clock.now() - beganAt));
 }
 
@@ -224,6 +223,7 @@ export async function rollBackStartedStack(
   context: RunContext,
   stack: string[],
   requestOwnStop: Systemd['stop'],
+  { willRetry }: { readonly willRetry: boolean },
 ): Promise<RollbackResult> {
   const { config, ports, probes, stop } = context;
   if ((await ports.systemd.list(stack)).every(isInactiveWithoutJob)) return {};
@@ -242,9 +242,11 @@ export async function rollBackStartedStack(
     return request;
   };
   const systemd = { ...ports.systemd, stop: requestAndRecord };
+  // The stop of a daemon may wait behind the units that need it. If a boot gave up meanwhile, nobody would start it again.
+  const daemonGrace = willRetry && isBootRun(context) ? Infinity : stopGraceMs;
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
-  const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, stop.shutdown);
+  const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, stop.shutdown, daemonGrace);
   const failed = results.find(({ result }) => result === 'failed');
   if (!failed) return { stopped: true, hasBegun };
   const stuck = `${failed.unit} did not stop: ${failed.detail}`;

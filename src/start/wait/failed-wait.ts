@@ -21,7 +21,7 @@ export function describeBlockedStart(
   const unmet = context.config.prerequisites.filter(({ name }) => wait.verdict.names.includes(name));
   return {
     ...describeUnmet(context, watchlist, wait),
-    retriesAtBoot: context.progress.hasRequestedNothing,
+    retriesAtBoot: true,
     blockers: unmet.map(({ name, spec }) => ({ name, kind: spec.kind })),
   };
 }

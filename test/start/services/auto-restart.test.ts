@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { boot, lateBy, waitsForData, type Boot } from '../gate/support/boot.ts';
+import { boot, lateBy, runRepeatedly, waitsForData, type Boot } from '../gate/support/boot.ts';
 
 const fails: StartScript = { takes: 10, ends: { exitStatus: 1 } };
 const failsTimes = (count: number): StartScript[] => [...Array.from({ length: count }, () => fails), {}];
@@ -129,6 +129,17 @@ stack: { settle: 10s }`,
       },
     });
     expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
+  });
+
+  test('does not cost that service its start if the restart outlasts the run', async () => {
+    const starts = [...crashesAfter(590_000).slice(0, 1), { takes: 400_000 }];
+    const node = await lateBy(1_500_000, {
+      file: waitsForData('services: [corosync, pacemaker, { unit: app, requires: [data] }]'),
+      enabled: [app],
+      gated: [app.name],
+      daemons: { pacemaker: { restartAfter: 1000, timeoutStart: 600_000, starts } },
+    });
+    expect([(await runRepeatedly(node)).at(-1), node.startsOf(app.name).length]).toEqual([0, 1]);
   });
 
   test.each([

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker, qdevice } from '../../../src/cluster/unit-names.ts';
+import type { UnitState } from '../../../src/system/systemd/systemd.ts';
 import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot, follows, runRepeatedly, type Boot } from '../gate/support/boot.ts';
 
@@ -13,7 +14,8 @@ const sync: VirtualUnit = {
 
 function bootWith(changes: Partial<VirtualUnit> = {}, entry = 'sync', more = ''): Promise<Boot> {
   const file = `version: 1\nservices: [corosync, ${entry}, pacemaker]\n${more}`;
-  return boot({ file, enabled: [{ ...sync, ...changes }, follows], gated: [sync.name] });
+  const service = { ...sync, ...changes };
+  return boot({ file, enabled: [service, follows], gated: [service.name] });
 }
 
 const activeUnits = (node: Boot): string[] => node.world.systemd.activeUnits([corosync, pacemaker, follows.name]);
@@ -87,4 +89,28 @@ test('a stop of the cluster during the further wait keeps it down', async () => 
   expect(await runRepeatedly(node)).toEqual([124, 3]);
   await node.pass(100_000);
   expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
+});
+
+test('a required quorum device has no shorter time limit than other services', async () => {
+  const node = await bootWith(
+    { name: qdevice, ...ofCorosync, starts: [{ takes: 40_000 }] },
+    `{ unit: ${qdevice}, required: true }`,
+  );
+  expect([await runRepeatedly(node), activeUnits(node)]).toEqual([[0], [corosync, pacemaker, follows.name]]);
+});
+
+test.for([
+  { services: 'route, corosync, sync', needs: {}, runs: 1 },
+  { services: 'corosync, route, sync', needs: {}, runs: 1 },
+  { services: 'corosync, route, sync', needs: ofCorosync, runs: 2 },
+])('a finished oneshot in [$services] with $needs runs $runs times', async ({ services, needs, runs }) => {
+  const route: VirtualUnit = { name: 'route.service', type: 'oneshot', starts: [{ takes: 100 }], ...needs };
+  const file = `version: 1\nservices: [${services}, pacemaker]`;
+  const node = await boot({ file, enabled: [route, sync], gated: [route.name, sync.name] });
+  const begins = new Set<number>();
+  const noteRun = ({ activeState }: UnitState): void => {
+    if (activeState === 'activating') begins.add(node.ports.clock.now());
+  };
+  node.world.systemd.watch(route.name, noteRun, new AbortController().signal);
+  expect([await runRepeatedly(node), begins.size]).toEqual([[124, 0], runs]);
 });

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { Report } from '../../../src/report/json-report.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { dataComes, lateBy, reportOf, waitsForData } from '../gate/support/boot.ts';
+import { dataComes, lateBy, reportOf, runRepeatedly, waitsForData } from '../gate/support/boot.ts';
 import { bootWith, webWaitsForData } from '../support/verifying.ts';
 
 const app: VirtualUnit = { name: 'app.service' };
@@ -145,4 +145,13 @@ test('a typed run does not fail for a oneshot that its own request has repeated'
   const node = await lateBy(0, { file: waitsForData('services: [corosync, pacemaker, setup, app]'), units });
   node.trigger = 'manual';
   expect((await node.run('up')).code).toBe(0);
+});
+
+test('a service that is not ready does not end the boot while a later one before corosync still restarts', async () => {
+  const starts = [...Array.from({ length: 9 }, () => ({ takes: 10, ends: { exitStatus: 1 } })), {}];
+  const node = await lateBy(700_000, {
+    file: 'version: 1\nservices: [{ unit: app, ready: { path: /srv/data } }, login, corosync, pacemaker]',
+    units: [app, { ...failing, restartAfter: 100_000, starts }],
+  });
+  expect([await runRepeatedly(node), node.startsOf(pacemaker).length]).toEqual([[124, 0], 1]);
 });

@@ -1,5 +1,6 @@
-import { describe } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { StartScript } from '../../harnesses/simulation/unit.ts';
+import { boot } from '../gate/support/boot.ts';
 import { event, polled, unit } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../support/stories.ts';
@@ -262,4 +263,18 @@ describe('onUnmet: all waits for the rest, to report them all', () => {
       comes: onlyPcsd('4s', 'broken 4'),
     },
   ]);
+});
+
+test('a boot waits for the repair of a prerequisite that has broken before a retry of corosync', async () => {
+  const store = 'store.service';
+  const node = await boot({
+    file: `version: 1\nprerequisites: { store: { unit: ${store} } }`,
+    units: [{ name: store, type: 'simple', initially: 'active' }],
+    daemons: { corosync: { starts: [{ takes: 3000, ends: { exitStatus: 1 } }, {}] } },
+  });
+  node.at(1000, () => node.world.systemd.kill(store, { signal: 9 }));
+  expect((await node.run('up')).code).toBe(124);
+  node.systemctl(100_000, 'start', store);
+  await node.pass(100_000);
+  expect((await node.run('up')).code).toBe(0);
 });

@@ -50,3 +50,17 @@ test.each([13_000, 19_000])("muster's own start of the fallback overrules no con
   node.systemctl(time, 'start', maintenance.name);
   expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([3, 1]);
 });
+
+test('the second attempt comes although the stop of corosync waits behind a slow unit', async () => {
+  const user = {
+    name: 'user.service',
+    requires: [corosync],
+    after: [corosync],
+    stopTakes: 120_000,
+    timeoutStop: 300_000,
+  };
+  const node = await lateBy(1000, { file: twoAttempts(), enabled: [user] });
+  node.world.cluster.joins = Infinity;
+  node.at(50_000, () => void (node.world.cluster.joins = 2000));
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 2]);
+});

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
+import { boot, runRepeatedly } from '../../gate/support/boot.ts';
 import { event, type Need } from '../../support/needs.ts';
 import { play, schedules, type Schedule } from '../../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../../support/stories.ts';
@@ -186,4 +187,16 @@ test('says what is waited for, and how long that may take', async () => {
   expect(pcsd?.status).toBe('skipped');
   expect(state.services.get('pcsd.service')?.attempts).toHaveLength(1);
   expect(pcsd?.detail).toBe('systemd refused its start until something else had stopped');
+});
+
+test('a boot goes on waiting for a stop that outlasts the deadline', async () => {
+  const old = { name: 'old.service', initially: 'active', stopTakes: 700_000, timeoutStop: 900_000 } as const;
+  const app = { name: 'app.service', requires: [old.name] };
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, app, pacemaker]',
+    units: [old, app],
+    daemons: { corosync: { starts: [{ takes: 20_000 }] } },
+  });
+  node.systemctl(10_000, 'stop', old.name);
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
 });

@@ -12,7 +12,7 @@ import {
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
-import { oneshot, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, runsOnlyOnce, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const config = 'version: 1\nservices: [login, corosync, pacemaker]\n';
@@ -173,13 +173,16 @@ const corosyncHasLeft: readonly Step[] = [
   withMuster(isIn('corosync', 'inactive')),
 ];
 const endsItsStart = [repair, isIn('login', 'inactive')] as const;
-const hasRunOnce = [startsOnce('login.service')];
+const hasRunOnce = ['address.service', 'route.service', 'login.service'].map(startsOnce);
 
 const outlastsCorosync: Life = {
   title: 'pacemaker would not wait for a slow service',
   suites: onDummies.suites,
-  config: 'version: 1\nservices: [corosync, login, pacemaker]\n',
+  config: 'version: 1\nservices: [address, corosync, login, pacemaker]\n',
   site: {
+    'route.service': runsOnlyOnce,
+    'address.service':
+      '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/address\n[Install]\nWantedBy=multi-user.target\n',
     'login.service': `[Unit]
 After=corosync.service
 [Service]
