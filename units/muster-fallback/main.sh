@@ -63,6 +63,7 @@ follows_start=
 . ./crossed-stops.sh
 . ./once.sh
 . ./manual-start.sh
+. ./safe-reload.sh
 . ./late-start.sh
 . ./prepare-parking.sh
 . ./gate.sh

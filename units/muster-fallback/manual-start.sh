@@ -8,7 +8,7 @@ while_manual_start_is_allowed() { # COMMAND UNITS
     printf '# Written by muster for one request.\n[Unit]\nRefuseManualStart=no\n' >"$runtime_units/$refusing_unit.d/zz-muster.conf"
   done
   still_refusing=
-  [ -z "$refusing" ] || with_retries systemctl daemon-reload || still_refusing=$refusing
+  [ -z "$refusing" ] || reload_unless_harmful || still_refusing=$refusing
   "$@"
   command_status=$?
   refuse_again
@@ -18,7 +18,7 @@ while_manual_start_is_allowed() { # COMMAND UNITS
 
 refuse_again() {
   for refusing_unit in $refusing; do rm -f "$runtime_units/$refusing_unit.d/zz-muster.conf"; done
-  [ -z "$refusing" ] || with_retries systemctl daemon-reload
+  [ -z "$refusing" ] || reload_unless_harmful
 }
 
 # A stop of the cluster ends muster-unpark.service.

@@ -14,7 +14,7 @@ prepare_parking() (
   # A request for a daemon must neither start nor check these units until all of them have their jobs again.
   site_units=$(without "$daemons" "$parkable")
   [ -z "$site_units" ] || write_drop_in muster-unpark.service 71-muster.conf "Before=$site_units"
-  [ -z "$has_new_drop_in" ] || with_retries systemctl daemon-reload
+  [ -z "$has_new_drop_in" ] || reload_unless_harmful
 )
 
 list_jobs_behind_gate() {

@@ -26,6 +26,7 @@ import { createCachedUnitReader, findReachableUnits } from '../../system/systemd
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
 import { startsInItsTurn } from '../gate/parking/parked-prerequisite.ts';
+import { reloadUnlessHarmful } from '../gate/parking/safe-reload.ts';
 import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
 import { findClusterServiceNeededBy, listOmittableServices, requestUnitStartWithout } from '../gate/partial-start.ts';
@@ -321,5 +322,5 @@ async function waitIfBootHasRefused(
 
 async function keepNeeded(unit: string, { ports }: RunContext): Promise<void> {
   const awaitsReload = await preventStopWhenUnneeded([unit], ports);
-  if (awaitsReload) await ports.systemd.reload().catch(logError);
+  if (awaitsReload) await reloadUnlessHarmful(ports).catch(logError);
 }

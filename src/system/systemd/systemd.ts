@@ -208,6 +208,8 @@ export interface Systemd {
   version(): Promise<string>;
   /** Returns the names of the units whose state is `failed`. */
   failedUnits(): Promise<string[]>;
+  /** Returns the names of the units that are starting, stopping or reloading. */
+  changingUnits(): Promise<string[]>;
   unitFiles(): Promise<UnitFile[]>;
   /** `enable` and `disable` work as in systemctl, and start or stop nothing. The caller must `reload` afterwards. */
   enable(units: readonly string[]): Promise<void>;
@@ -215,6 +217,8 @@ export interface Systemd {
   reload(): Promise<void>;
   close(): void;
 }
+
+export const changingStates: readonly string[] = ['activating', 'deactivating', 'reloading'];
 
 /** Checks whether a unit is up, as `systemctl is-active` counts it. A unit whose state is not known yet is not up. */
 export function isUp(state: { readonly activeState: string } | undefined): boolean {

@@ -62,6 +62,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     jobsAfter: job => ask('jobsAfter', systemd.jobsAfter(job)),
     systemState: () => ask('systemState', systemd.systemState()),
     version: () => ask('version', systemd.version()),
+    changingUnits: () => ask('changingUnits', systemd.changingUnits()),
     failedUnits: () => ask('failedUnits', systemd.failedUnits()),
     unitFiles: () => ask('unitFiles', systemd.unitFiles()),
     enable: units => ask('enable', systemd.enable(units)),

@@ -3,6 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { runWithManualStartAllowed } from '../../../src/start/gate/parking/manual-start.ts';
 import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { showUnits, systemdOf, type Units } from './support/both-sides.ts';
 import { filesOf } from './support/muster-side.ts';
 import { clusterRuns, parkedNode } from './support/scenes.ts';
@@ -21,7 +22,9 @@ test.for([
     (await files.type(`/run/systemd/system/${unit}.d/zz-muster.conf`)) !== undefined;
 
   const systemd = { ...systemdOf(units), reload } as Systemd;
-  expect(await runWithManualStartAllowed([unit], hasDropIn, { files, systemd })).toBe(isLifted);
+  expect(await runWithManualStartAllowed([unit], hasDropIn, { clock: createVirtualClock(), files, systemd })).toBe(
+    isLifted,
+  );
   expect([reload.mock.calls.length, await hasDropIn()]).toEqual([isLifted ? 2 : 0, false]);
 
   const verbs = node.run('unpark').orders.flatMap(order => /^(start|daemon-reload)/.exec(order)?.[0] ?? []);

@@ -13,6 +13,7 @@ import {
   type UnitState,
 } from '../../../system/systemd/properties.ts';
 import {
+  changingStates,
   isUp,
   SystemdError,
   type ConditionalStart,
@@ -206,6 +207,10 @@ export function exposeAsVirtualSystemd(
     async failedUnits() {
       await bus.ready('failedUnits');
       return [...manager.units.keys()].filter(name => stateOf(name).activeState === 'failed');
+    },
+    async changingUnits() {
+      await bus.ready('changingUnits');
+      return [...manager.units.keys()].filter(name => changingStates.includes(stateOf(name).activeState));
     },
     details: name => bus.ready('details').then(() => details(name)),
     unit: name => bus.ready('unit').then(() => details(name)),

@@ -15,6 +15,7 @@ import type { Ports } from '../../../system/ports.ts';
 import { isUp, type UnitCondition, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { resolvePerBootPath } from './parked-list.ts';
+import { reloadUnlessHarmful } from './safe-reload.ts';
 
 type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
 type TimedPorts = OneshotPorts & Pick<Ports, 'clock'>;
@@ -50,7 +51,7 @@ export async function runWithFinishedOneshotsSkipped<Result>(
   if (oneshots.length === 0) return request();
 
   const setFlags = async (): Promise<void> => {
-    if (await listAndAddConditions(oneshots, ports)) await ports.systemd.reload().catch(logError);
+    if (await listAndAddConditions(oneshots, ports)) await reloadUnlessHarmful(ports).catch(logError);
     await ports.systemd.startAlone(skipOneshotsUnit);
   };
   return runWithFlags(setFlags, request, ports, signal);
@@ -72,7 +73,7 @@ export async function runWithOneshotsFlagged<Result>(
 
   const flagFolder = await resolvePerBootPath('finished', ports);
   const setFlags = async (): Promise<void> => {
-    if (await addSkipConditions(unlisted, ports)) await systemd.reload().catch(logError);
+    if (await addSkipConditions(unlisted, ports)) await reloadUnlessHarmful(ports).catch(logError);
     await settleAllLoggingErrors(unlisted.map(({ id }) => files.write(`${flagFolder}/${id}`, '')));
   };
   // muster-catch-up.service takes seconds after a failed start, and the next start may follow at once.

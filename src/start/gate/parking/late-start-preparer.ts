@@ -22,6 +22,7 @@ import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { listServicesById, recordUnitIdsOfFile } from '../unit-ids.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
 import { writeOrderDropIns } from './order-drop-ins.ts';
+import { reloadUnlessHarmful } from './safe-reload.ts';
 import { readUnitsOfSharedMounts } from './shared-mounts.ts';
 import { findStopWhenUnneededUnits, preventStopWhenUnneeded } from './stop-when-unneeded.ts';
 import { keepTimerJobs } from './timer-jobs.ts';
@@ -168,8 +169,8 @@ export class LateStartPreparer {
   /** systemd refuses a reload beyond its rate limit, or if /run is nearly full. That must not delay the boot or the cluster. */
   async #reload(): Promise<void> {
     try {
-      await this.#context.ports.systemd.reload();
-      this.#wasReloadRefused = false;
+      const hasReloaded = await reloadUnlessHarmful(this.#context.ports);
+      this.#wasReloadRefused = !hasReloaded;
     } catch (error) {
       logError(error);
       this.#wasReloadRefused ||= error instanceof SystemdError && !error.isTransient;

@@ -7,14 +7,16 @@ import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import type { Ports } from '../../../system/ports.ts';
 import type { JobRequestResult, Systemd } from '../../../system/systemd/systemd.ts';
+import { reloadUnlessHarmful } from './safe-reload.ts';
 
 const dropIn = '# Written by muster for one request.\n[Unit]\nRefuseManualStart=no\n';
 
 export async function runWithManualStartAllowed<Result>(
   units: readonly string[],
   request: () => Promise<Result>,
-  { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
+  ports: Pick<Ports, 'clock' | 'files' | 'systemd'>,
 ): Promise<Result> {
+  const { files, systemd } = ports;
   // sbd must never start without its daemon.
   const facts = await Promise.all(units.filter(unit => !sbdUnits.includes(unit)).map(unit => systemd.unit(unit)));
   const refusing = facts.filter(({ refuseManualStart }) => refuseManualStart).map(({ id }) => id);
@@ -23,16 +25,16 @@ export async function runWithManualStartAllowed<Result>(
   // The name comes after override.conf, because the last drop-in wins.
   const paths = refusing.map(unit => `/run/systemd/system/${unit}.d/zz-muster.conf`);
   await settleAllLoggingErrors(paths.map(path => files.write(path, dropIn, 0o644)));
-  await systemd.reload().catch(logError);
+  await reloadUnlessHarmful(ports).catch(logError);
   try {
     return await request();
   } finally {
     await settleAllLoggingErrors(paths.map(path => files.remove(path)));
-    await systemd.reload().catch(logError);
+    await reloadUnlessHarmful(ports).catch(logError);
   }
 }
 
-/** The drop-in needs a reload, which systemd refuses if /run is nearly full. A start as a dependency needs none. */
+/** The drop-in needs a reload, which is not always possible. A start as a dependency needs none. */
 export async function retryAsDependency(
   unit: string,
   result: JobRequestResult,

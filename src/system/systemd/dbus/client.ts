@@ -9,7 +9,14 @@ import {
   decodeUnitListRow,
   serviceSettingProperties,
 } from '../properties.ts';
-import { SystemdError, type BusCallTimeouts, type Systemd, type UnitFacts, type UnitState } from '../systemd.ts';
+import {
+  changingStates,
+  SystemdError,
+  type BusCallTimeouts,
+  type Systemd,
+  type UnitFacts,
+  type UnitState,
+} from '../systemd.ts';
 import { isUnitName, parseUnitType, unitBusObjectPath } from '../unit-name.ts';
 import { prepareConditionalStart } from './conditional-start.ts';
 import { lacksSystemd, systemBusSocket } from './connection.ts';
@@ -157,13 +164,8 @@ export function connectSystemd(options: { bus: BusType; address?: string; timeou
     },
     systemState: () => readProperty('tell its SystemState', managerObjectPath, dbusInterfaces.manager, 'SystemState'),
     version: () => readProperty('tell its Version', managerObjectPath, dbusInterfaces.manager, 'Version'),
-    async failedUnits() {
-      const rows = await manager.ask<[name: string][]>(
-        'list the failed units',
-        buildManagerCall('ListUnitsFiltered', 'as', ['failed']),
-      );
-      return rows.map(([name]) => name);
-    },
+    failedUnits: () => listUnitNames('list the failed units', ['failed'], manager),
+    changingUnits: () => listUnitNames('list the changing units', changingStates, manager),
     async unitFiles() {
       // ListUnitFiles gets a longer timeout, because systemd reads all unit files from disk. Version 252 takes 3 s for
       // 200 files on a busy two-core machine.
@@ -224,4 +226,13 @@ function parseSocketPath(address: string, source: string): string {
   // escape them, so it would connect to the wrong path.
   if (/[;:,]/.test(path)) throw new SystemdError('bus-path', { source, path });
   return path;
+}
+
+async function listUnitNames(
+  purpose: string,
+  states: readonly string[],
+  manager: SystemdManagerClient,
+): Promise<string[]> {
+  const rows = await manager.ask<[name: string][]>(purpose, buildManagerCall('ListUnitsFiltered', 'as', states));
+  return rows.map(([name]) => name);
 }

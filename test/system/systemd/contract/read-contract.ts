@@ -170,6 +170,7 @@ export function describeReading(open: () => Promise<World>): void {
     const job = await jobOf(world, 'endless.service');
     const told = watch(world, 'endless.service');
     await told.until(({ activeState }) => activeState === 'activating');
+    expect(await world.wait(world.systemd.changingUnits())).toContain('endless.service');
     const before = told.states.length;
     world.systemd.close();
     await expect(job.ended).rejects.toMatchObject({ code: 'bus-closed' });

@@ -1,6 +1,11 @@
 /** Shows one description of units to muster as D-Bus would, and to the script as systemctl would. */
 import { bootBoundaryTargets, omitTimesOfEarlierBoots } from '../../../../src/system/systemd/earlier-boots.ts';
-import type { Systemd, UnitDetails, UnitFacts } from '../../../../src/system/systemd/systemd.ts';
+import {
+  changingStates,
+  type Systemd,
+  type UnitDetails,
+  type UnitFacts,
+} from '../../../../src/system/systemd/systemd.ts';
 import { plainUnit } from '../../../support/unit-details.ts';
 import type { Machine } from './machine.ts';
 import { sysinitId } from './scenes.ts';
@@ -59,6 +64,8 @@ export function systemdOf(given: Units): Partial<Systemd> {
       const { service } = await details(name);
       return service && { ...service, type: units[name]?.isOneshot ? 'oneshot' : 'simple' };
     },
+    changingUnits: () =>
+      Promise.resolve(Object.keys(units).filter(name => changingStates.includes(units[name]?.activeState ?? ''))),
     resetFailed: () => Promise.resolve(),
     startAtOnce(name) {
       units[name] = { ...units[name], activeState: 'active' };

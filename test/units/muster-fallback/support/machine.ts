@@ -15,6 +15,7 @@ const scenarioOver = 99;
 /** The properties of a unit. JobType and JobState are the columns of `systemctl list-jobs`. */
 const defaults = {
   ActiveState: 'inactive',
+  SubState: 'dead',
   LoadState: 'loaded',
   UnitFileState: 'enabled',
   Result: 'success',
@@ -41,6 +42,8 @@ const defaults = {
   /** No property of systemd. What ends the `systemctl start` that has just requested this unit. */
   RequestEndsWith: '' as '' | 're-exec' | 'SIGTERM',
   StopWhenUnneeded: 'no',
+  TimeoutStartUSec: '1min 30s',
+  TimeoutStopUSec: '1min 30s',
   FragmentPath: '',
   DropInPaths: '',
   Environment: '',

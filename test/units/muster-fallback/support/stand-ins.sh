@@ -39,6 +39,13 @@ _list_jobs() {
   done <"$_state/names"
 }
 
+_list_services() { # ACTIVE_STATES
+  while read -r _unit; do
+    _load "$_unit"
+    case $_unit,$1, in *.service*,"$ActiveState",*) printf '%s loaded %s %s\n' "$_unit" "$ActiveState" "$SubState" ;; esac
+  done <"$_state/names"
+}
+
 _start() { # UNIT
   _file=$MUSTER_FALLBACK_ROOT/run/systemd/system/$1
   [ ! -f "$_file" ] || cat "$_file" >>"$_state/written-units"
@@ -120,6 +127,7 @@ systemctl() {
   [ "$_verb" != start ] || [ ! -e "$_state/starts-are-refused" ] || return 4
   case $_verb in
     list-jobs) _list_jobs ;;
+    list-units) _list_services "${_options##*--state=}" ;;
     is-system-running) if [ -e "$_state/node-shuts-down" ]; then echo stopping; else echo starting; fi ;;
     show)
       for _unit in $_units; do
