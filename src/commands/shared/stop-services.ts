@@ -61,7 +61,7 @@ export function stopServices(
   signal: AbortSignal,
 ): Promise<readonly ServiceStopResult[]> {
   const allowSuspend = disableCtrlZ(context, 'the stop has ended');
-  return stopUnitsInReverseOrder(units, ports, step => printStep(context.printProgress, step), signal).finally(
+  return stopUnitsInReverseOrder(units, ports, step => printStep(context.printProgress, step), { signal }).finally(
     allowSuspend,
   );
 }

@@ -30,7 +30,7 @@ export interface RunEnding {
   readonly lostSystemd?: true;
   /** A machine-readable code for `reason`. It is set where the diagnosis of the failure needs it. */
   readonly reasonCode?: ReasonCode | undefined;
-  /** True if somebody has stopped a running daemon. muster then leaves corosync as that person has left it. */
+  /** True if the end of the run must leave corosync as it is, as after somebody's stop of a running daemon. */
   readonly keepsCorosync?: true;
   /** True if a stop of the cluster holds the node, so that a later start overrules the outcome. */
   readonly isHeldByStop?: true;

@@ -26,14 +26,14 @@ import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { watchStopsOfServices } from '../services/later-stops.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
-import { disownCorosyncWheneverDown } from '../stop/lone-corosync.ts';
+import { disownCorosyncWheneverDown, stopLoneCorosync } from '../stop/lone-corosync.ts';
 import { rollBackStartedStack, type RollbackResult } from '../stop/stop-in-order.ts';
 import { describeServiceExit, isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { hasEndedForGood } from '../verify/unit-down.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { convertErrorToEnding } from './end-run.ts';
-import { createUnitFailureEnding, type RunEnding } from './ending.ts';
+import { createUnitFailureEnding, willSystemdRestartMuster, type RunEnding } from './ending.ts';
 
 /**
  * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
@@ -79,10 +79,8 @@ async function keepWaitingAfterTrial({ progress, ports }: RunContext, ending: Ru
   return wasTriedInVain(await ports.systemd.unit(corosync)) ? { ...ending, retriesAtBoot: true } : ending;
 }
 
-async function retryWhileStackFails(
-  { context, diagnostics, queue }: ActiveRun,
-  steps: AttemptSteps,
-): Promise<RunEnding> {
+async function retryWhileStackFails(activeRun: ActiveRun, steps: AttemptSteps): Promise<RunEnding> {
+  const { context, diagnostics, queue } = activeRun;
   const { config, stop } = context;
   const { attempts, onFailure } = config.stack;
   const units = config.services.filter(service => !isIndependent(service)).map(({ unit }) => unit);
@@ -90,6 +88,7 @@ async function retryWhileStackFails(
   for (let attempt = 1; ; attempt += 1) {
     using stopRequests = new StopRequestWatcher(context, queue.bootWait);
     const ending = await runAttempt(new PrerequisiteWaiter(context, queue, stopRequests), steps);
+    if (leavesCorosyncToNextRun(context, ending)) return await prepareNextRun(activeRun, ending, stopRequests);
     if (stopRequests.isRestartedByOthers || !hasOwnStackFailed(context, stack, ending)) return ending;
 
     const objection = attempt < attempts ? await findObjectionToRetry(context, ending, stopRequests) : undefined;
@@ -130,6 +129,28 @@ async function runAttempt(waiter: PrerequisiteWaiter, steps: AttemptSteps): Prom
   } finally {
     waiter.watchlist.stopAll();
   }
+}
+
+function leavesCorosyncToNextRun(context: RunContext, ending: RunEnding): boolean {
+  const isContinued = willSystemdRestartMuster(context, ending) && !ending.lostSystemd;
+  return isContinued && getClusterStackState(context) === 'corosync-alone';
+}
+
+/**
+ * The next run starts the cluster again, so muster's stop of the lone corosync must not hide somebody's stop. Only the
+ * watcher of this attempt can tell them apart.
+ */
+async function prepareNextRun(
+  { context, diagnostics }: ActiveRun,
+  ending: RunEnding,
+  stopRequests: StopRequestWatcher,
+): Promise<RunEnding> {
+  const held = await stopRequests.checkBeforeStart();
+  if (held) return held;
+
+  void diagnostics.diagnose(ending);
+  await stopLoneCorosync(context, ending, unit => stopRequests.requestOwnStop(unit));
+  return (await stopRequests.checkForHold()) ?? { ...ending, keepsCorosync: true };
 }
 
 /**

@@ -1,10 +1,13 @@
 /** Waits for a queued job that has made systemd refuse the start of a service, so that muster can ask again. */
 import { clusterDaemonUnits } from '../../cluster/unit-names.ts';
+import type { Service } from '../../config/config.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { SystemdRefusal } from '../../system/systemd/systemd.ts';
 import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
+import { comesBetweenDaemons } from './queued-job-order.ts';
 import type { RetryCheck } from './retry-check.ts';
+import { leaveStartToNextRun } from './slow-service.ts';
 import {
   classifyRefusedStart,
   createUnretryableFailure,
@@ -50,7 +53,7 @@ async function waitForStopJob(
   if (!(await waitUntilUnitHasNoJob(context, stoppingUnit, began + limit, stop.signal)))
     return createUnretryableFailure(
       `${stoppingUnit} still stops after ${formatDuration(limit)}, and systemd refuses the start until it has`,
-      isBootRun(context) ? 'late' : 'failed',
+      mayNextRunContinue(context, start.service) ? 'late' : 'failed',
     );
 
   start.queueTime -= ports.clock.now() - began;
@@ -59,6 +62,10 @@ async function waitForStopJob(
   return createUnretryableFailure(
     `systemd refused the start until ${stoppingUnit} had stopped, and meanwhile: ${objection}`,
   );
+}
+
+function mayNextRunContinue(context: RunContext, service: Service): boolean {
+  return comesBetweenDaemons(service.unit, context.config) ? leaveStartToNextRun(context, service) : isBootRun(context);
 }
 
 /** A daemon gets no new request, because it must not overrule a conflicting unit that is about to start. */

@@ -38,6 +38,7 @@ import {
   describeStoppedService,
   isAwaitedAfterStop,
   waitForStartAfterStop,
+  wasStoppedWithoutCorosync,
   type StoppedServiceResult,
 } from './stopped-service.ts';
 
@@ -113,7 +114,11 @@ export class ServiceStarter {
       return { is: 'active' };
     }
 
-    if (this.#waiter && progress.earlierRuns.have('awaited-after-stop', unit)) {
+    const isSlow = progress.earlierRuns.have('slow', unit);
+    const isStopped =
+      progress.earlierRuns.have('awaited-after-stop', unit) ||
+      (isSlow && (await wasStoppedWithoutCorosync(this.#context, unit)));
+    if (this.#waiter && isStopped) {
       progress.handled.add(unit);
       return this.#endAttempts({
         ...createUnretryableFailure('somebody has stopped it'),

@@ -2,6 +2,7 @@
  * Somebody may stop a hanging or failing service before pacemaker in order to repair it. The boot then waits for that
  * person's start. Between the daemons it waits for only one deadline, because corosync runs alone meanwhile.
  */
+import { corosync } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -42,6 +43,14 @@ function hasStopEndedRestarts({ activeState, service }: UnitDetails): boolean {
   if (service === undefined || service.restart === 'no') return false;
   if (service.mainExitStatus === sigterm && ['success', 'signal'].includes(service.result)) return true;
   return activeState === 'inactive' && service.result !== 'success';
+}
+
+/** Call this at the turn of a slow service that is down. In doubt it counts as stopped, unless it has gone down with corosync. */
+export async function wasStoppedWithoutCorosync({ ports }: RunContext, unit: string): Promise<boolean> {
+  const [details, daemon] = await Promise.all([ports.systemd.details(unit), ports.systemd.unit(corosync)]);
+  if (!isDownWithoutRestart(details) || details.stateChangeAt <= daemon.inactiveEnterAt) return false;
+  const { activeState, service } = details;
+  return activeState === 'inactive' || (service?.result === 'signal' && service.mainExitStatus === sigterm);
 }
 
 export async function waitForStartAfterStop(

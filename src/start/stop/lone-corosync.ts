@@ -9,6 +9,7 @@ import {
   isInactive,
   isInactiveWithoutJob,
   isUp,
+  type Systemd,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
@@ -33,7 +34,11 @@ type EndOfRun = Pick<RunEnding, 'outcome' | 'isHeldByOtherUnit'>;
  * pacemaker has worked before, because resources may still run and peers might fence the node. Also does nothing during
  * a shutdown.
  */
-export async function stopLoneCorosync(context: RunContext, ending: EndOfRun): Promise<void> {
+export async function stopLoneCorosync(
+  context: RunContext,
+  ending: EndOfRun,
+  requestOwnStop: Systemd['stop'] = unit => context.ports.systemd.stop(unit),
+): Promise<void> {
   const { config, progress, emit, stop } = context;
   const listsPacemaker = listServiceUnits(config).includes(pacemaker);
   if (!listsPacemaker || progress.ready.has(pacemaker) || stop.shuttingDown) return;
@@ -45,7 +50,7 @@ export async function stopLoneCorosync(context: RunContext, ending: EndOfRun): P
   if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
   const leftAlone = await findReasonToLeaveCorosync(context, [corosyncState, pacemakerState], ending);
-  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, ending.outcome));
+  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, ending.outcome, requestOwnStop));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
@@ -103,7 +108,12 @@ async function describeUsersOfCorosync({ config, ports }: RunContext): Promise<s
 }
 
 /** Stops a corosync that runs without pacemaker, and resolves with the reason if it did not stop. */
-async function stopCorosync(context: RunContext, { job }: UnitState, outcome: RunOutcome): Promise<string | undefined> {
+async function stopCorosync(
+  context: RunContext,
+  { job }: UnitState,
+  outcome: RunOutcome,
+  stop: Systemd['stop'],
+): Promise<string | undefined> {
   const { ports, progress, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
   // After a kill, the note would make the next run ignore the stop that holds this node too.
@@ -113,7 +123,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState, outcome: Ru
 
   // Cancel corosync's unfinished start job first, because it would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);
-  const request = await requestStop(corosync, ports, finished);
+  const request = await requestStop(corosync, { ...ports, systemd: { ...ports.systemd, stop } }, finished);
   if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
 
   const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + stopGraceMs;

@@ -54,6 +54,12 @@ export type StopProgressEvent =
 
 type ReportStep = (step: StopProgressEvent) => void;
 
+interface StopLimits {
+  readonly signal: AbortSignal;
+  /** How much longer than its TimeoutStopSec= muster waits for a daemon. */
+  readonly daemonGrace?: Milliseconds;
+}
+
 /** muster waits this much longer than a unit's TimeoutStopSec=, so that systemd reports the timeout first. */
 export const stopGraceMs: Milliseconds = 5000;
 const pollIntervalMs: Milliseconds = 2000;
@@ -63,14 +69,13 @@ const blockingStartTimeoutMs: Milliseconds = 10_000;
 /**
  * Stops `units`, given in start order, in reverse. If one does not stop within its TimeoutStopSec=, the rest keeps
  * running. It never kills a process or cancels a job, and never stops corosync while pacemaker may still run. It
- * rejects on abort, but systemd still finishes a stop that was already requested. `daemonGrace` prolongs the limit of a daemon.
+ * rejects on abort, but systemd still finishes a stop that was already requested.
  */
 export async function stopUnitsInReverseOrder(
   units: readonly string[],
   ports: Ports,
   report: ReportStep,
-  signal: AbortSignal,
-  daemonGrace: Milliseconds = stopGraceMs,
+  { signal, daemonGrace = stopGraceMs }: StopLimits,
 ): Promise<ServiceStopResult[]> {
   const services: ServiceStopResult[] = [];
   for (const unit of units.toReversed()) {
@@ -246,7 +251,10 @@ export async function rollBackStartedStack(
   const daemonGrace = willRetry && isBootRun(context) ? Infinity : stopGraceMs;
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
-  const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, stop.shutdown, daemonGrace);
+  const results = await stopUnitsInReverseOrder(stack, { ...ports, systemd }, report, {
+    signal: stop.shutdown,
+    daemonGrace,
+  });
   const failed = results.find(({ result }) => result === 'failed');
   if (!failed) return { stopped: true, hasBegun };
   const stuck = `${failed.unit} did not stop: ${failed.detail}`;

@@ -128,6 +128,7 @@ const others = {
   jobsBefore: never,
   systemState: never,
   version: never,
+  changingUnits: never,
   unitFiles: never,
   enable: never,
   disable: never,

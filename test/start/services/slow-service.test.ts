@@ -18,7 +18,8 @@ function bootWith(changes: Partial<VirtualUnit> = {}, entry = 'sync', more = '')
   return boot({ file, enabled: [service, follows], gated: [service.name] });
 }
 
-const activeUnits = (node: Boot): string[] => node.world.systemd.activeUnits([corosync, pacemaker, follows.name]);
+const activeUnits = (node: Boot): readonly string[] =>
+  node.world.systemd.activeUnits([corosync, pacemaker, follows.name]);
 const countRequests = (node: Boot): number => node.requests().filter(request => request === 'start sync').length;
 
 test.for<[string, Partial<VirtualUnit>]>([
@@ -83,12 +84,29 @@ test('a startTimeout still fails the boot', async () => {
   expect(await runRepeatedly(await bootWith({}, '{ unit: sync, startTimeout: 1min }'))).toEqual([1]);
 });
 
-test('a stop of the cluster during the further wait keeps it down', async () => {
+test.for([
+  { when: 'during the first wait', unit: pacemaker, time: 100_000 },
+  { when: 'between the runs', unit: pacemaker, time: 301_200 },
+  { when: 'between the runs', unit: corosync, time: 301_200 },
+  { when: 'during the further wait', unit: pacemaker, time: 350_000 },
+])('a stop of $unit $when keeps the cluster down', async ({ unit, time }) => {
   const node = await bootWith();
-  node.systemctl(350_000, 'stop', pacemaker);
-  expect(await runRepeatedly(node)).toEqual([124, 3]);
-  await node.pass(100_000);
+  node.systemctl(time, 'stop', unit);
+  expect((await runRepeatedly(node)).at(-1)).toBe(3);
+  await node.pass(400_000);
   expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
+});
+
+test.for<[string, Partial<VirtualUnit>, number]>([
+  ['starts', { starts: [{ takes: 400_000 }, {}] }, 350_000],
+  ['restarts', restarting, 800_000],
+])('a stop of the service while it %s without corosync lasts until somebody starts it', async ([, changes, time]) => {
+  const node = await bootWith(changes);
+  node.systemctl(time, 'stop', sync.name);
+  node.systemctl(time + 100_000, 'start', sync.name);
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
+  expect(node.startsOf(sync.name)[0]).toBeGreaterThanOrEqual(time + 100_000);
+  expect(countRequests(node)).toBe(changes === restarting ? 3 : 1);
 });
 
 test('a required quorum device has no shorter time limit than other services', async () => {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { reloadUnlessHarmful } from '../../../src/start/gate/parking/safe-reload.ts';
-import type { Systemd } from '../../../src/system/systemd/systemd.ts';
+import type { ActiveState, Systemd } from '../../../src/system/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
 import { parkedNode } from './support/scenes.ts';
@@ -11,7 +11,7 @@ const db = 'db.service';
 const guests = 'guests.service';
 const now = 7_300_000;
 const limits = { '1min 30s': 90_000, '1h 30min': 5_400_000, '2.500s': 2500, '1d': 86_400_000, infinity: Infinity };
-const since = (seconds: number, activeState = 'activating'): Facts => ({
+const since = (seconds: number, activeState: ActiveState = 'activating'): Facts => ({
   activeState,
   stateChangeAt: now - seconds * 1000,
 });

@@ -12,7 +12,7 @@ type ReloadPorts = Pick<Ports, 'clock' | 'systemd'>;
 
 /** Returns false if muster has left the reload out. Throws like `systemd.reload`. */
 export async function reloadUnlessHarmful(ports: ReloadPorts): Promise<boolean> {
-  if (await isAnyServicePastItsLimit(ports).catch(ignoreUnlessTransient)) return false;
+  if (await isAnyServicePastItsLimit(ports).catch(isSystemdSilent)) return false;
   await ports.systemd.reload();
   return true;
 }
@@ -32,8 +32,7 @@ async function isPastItsLimit(unit: string, { clock, systemd }: ReloadPorts): Pr
 }
 
 /** A denied query must not cost the reload. If systemd does not answer, the reload would only wait as long again. */
-function ignoreUnlessTransient(error: unknown): false {
-  if (error instanceof SystemdError && error.isTransient) throw error;
+function isSystemdSilent(error: unknown): boolean {
   logError(error);
-  return false;
+  return error instanceof SystemdError && error.isTransient;
 }

@@ -49,9 +49,9 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   `),
   systemctl: words(`
     cancel cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs
-    list-sockets list-unit-files mask reboot reenable rescue reset-failed restart revert set-default show start status stop try-restart unmask
-    -p -s --after --all --before --failed --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
-    --show-transaction --signal --user --value --version
+    list-sockets list-unit-files list-units mask reboot reenable rescue reset-failed restart revert set-default show start status stop try-restart unmask
+    -p -s --after --all --before --failed --force --full --job-mode --kill-who --no-block --no-legend --now --plain --property --quiet --reverse --root --runtime
+    --show-transaction --signal --state --type --user --value --version
   `),
   'systemd-analyze': words('security verify --generators --man'),
   'systemd-cat': words('--identifier --priority'),

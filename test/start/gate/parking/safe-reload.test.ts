@@ -11,10 +11,9 @@ test('a query that fails does not cost the reload', async () => {
   expect([await reloadUnlessHarmful(ports), reload.mock.calls.length]).toEqual([true, 1]);
 });
 
-test('a silent systemd is not waited for twice', async () => {
+test('a silent systemd is not waited for twice, and the reload counts as left out', async () => {
   const { ports } = await boot();
   vi.spyOn(ports.systemd, 'changingUnits').mockRejectedValue(new SystemdError('systemd-late'));
   const reload = vi.spyOn(ports.systemd, 'reload');
-  await expect(reloadUnlessHarmful(ports)).rejects.toMatchObject({ code: 'systemd-late' });
-  expect(reload).not.toHaveBeenCalled();
+  expect([await reloadUnlessHarmful(ports), reload.mock.calls.length]).toEqual([false, 0]);
 });

@@ -200,3 +200,15 @@ test('a boot goes on waiting for a stop that outlasts the deadline', async () =>
   node.systemctl(10_000, 'stop', old.name);
   expect(await runRepeatedly(node)).toEqual([124, 0]);
 });
+
+test('corosync does not come and go if such a stop never ends', async () => {
+  const old = { name: 'old.service', initially: 'active', stopTakes: 1e9, timeoutStop: Infinity } as const;
+  const store = { name: 'store.service', requires: [old.name] };
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, app, pacemaker]',
+    units: [old, store, { name: 'app.service', requires: [store.name] }],
+    daemons: { corosync: { starts: [{ takes: 20_000 }] } },
+  });
+  node.systemctl(10_000, 'stop', old.name);
+  expect(await runRepeatedly(node)).toEqual([124, 1]);
+});

@@ -20,7 +20,7 @@ async function stop(units: readonly string[], ofPacemaker: Partial<VirtualUnit>)
     },
   };
 
-  const stopping = stopUnitsInReverseOrder(units, { ...ports, systemd }, () => undefined, new AbortController().signal);
+  const stopping = stopUnitsInReverseOrder(units, { ...ports, systemd }, () => undefined, new AbortController());
   return { services: await host.clock.run(stopping), requested };
 }
 

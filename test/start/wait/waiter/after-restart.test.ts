@@ -86,14 +86,6 @@ describe('a failure that no prerequisite causes ends the restarts of muster.serv
       cmdline: 'quiet nocluster',
       comes: onlyPcsd('0s', 'held 3'),
     },
-    {
-      title: 'a corosync that was started and failed',
-      attempt: 2,
-      needs: { a: unit('met, broken 1s') },
-      deadline: '60s',
-      daemons: { corosync: { starts: [{ takes: 2000, ends: { exitStatus: 1 } }] } },
-      comes: ['0s start corosync', '4s start pcsd', '5.7s broken 4'],
-    },
   ]);
 });
 

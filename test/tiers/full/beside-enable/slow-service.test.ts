@@ -1,5 +1,5 @@
 /** An administrator acts while a required service before pacemaker hangs or keeps failing. */
-import { endsHeld, endsReady, neverStarts, startsOnce } from '../../lab/support/beside-enable/checks.ts';
+import { endsHeld, endsReady, neverStarts, startInOrder, startsOnce } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { breakMuster } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
@@ -12,8 +12,14 @@ import {
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
 import { kill, nextRunHasBegun } from '../../lab/support/beside-enable/relayed-life.ts';
-import { oneshot, runsOnlyOnce, unitFiles, usesClusterAfter } from '../../lab/support/beside-enable/unit-texts.ts';
-import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { oneshot, runsOnlyOnce, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import {
+  afterCluster,
+  isIn,
+  musterHasEnded,
+  until,
+  withEnable,
+} from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const config = 'version: 1\nservices: [login, corosync, pacemaker]\n';
 const repair = 'touch /run/repaired';
@@ -193,20 +199,52 @@ ExecStart=/bin/sh -c '${asksForTime}'
 [Install]
 WantedBy=multi-user.target
 `,
-    'app.service': usesClusterAfter('pacemaker.service'),
+    'app.service': afterCluster(),
   },
   events: [
     {
       title: 'the cluster starts after it',
       steps: [...corosyncHasLeft, ...endsItsStart],
       wanted: 'up',
-      checks: [endsReady, ...hasRunOnce],
+      checks: [endsReady, startInOrder('pacemaker', 'app'), ...hasRunOnce],
     },
     {
       title: 'a person starts the cluster',
       steps: [...corosyncHasLeft, 'systemctl start pacemaker', waitFor('app.service'), ...endsItsStart],
       wanted: 'up',
       checks: hasRunOnce,
+    },
+    {
+      title: 'a stop of pacemaker in the first wait counts',
+      steps: [
+        ...loginHangs,
+        withEnable('start', 'pacemaker'),
+        'systemctl stop pacemaker',
+        withEnable('stop', 'corosync'),
+        musterHasEnded,
+        ...endsItsStart,
+      ],
+      wanted: 'down',
+      checks: [endsHeld, neverStarts('pacemaker.service')],
+    },
+    {
+      title: 'so does a stop without corosync',
+      steps: [
+        ...loginHangs,
+        withMuster(isIn('corosync', 'inactive')),
+        withEnable('start', 'pacemaker'),
+        'systemctl stop pacemaker corosync',
+        musterHasEnded,
+        ...endsItsStart,
+      ],
+      wanted: 'down',
+      checks: [endsHeld, startsOnce('corosync.service')],
+    },
+    {
+      title: 'a stop of the service lasts until its next start',
+      steps: [...corosyncHasLeft, ...stopLogin, ...startLogin],
+      wanted: 'up',
+      checks: [endsReady],
     },
     {
       title: 'the fallback starts the cluster',
