@@ -22,6 +22,7 @@ import {
   wasRestartedBySystemd,
   type RunContext,
 } from '../context/run-context.ts';
+import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { watchStopsOfServices } from '../services/later-stops.ts';
@@ -145,12 +146,16 @@ async function prepareNextRun(
   ending: RunEnding,
   stopRequests: StopRequestWatcher,
 ): Promise<RunEnding> {
-  const held = await stopRequests.checkBeforeStart();
+  const held = (await stopRequests.findStopOfRunningDaemon()) ?? (await stopRequests.checkForHoldUnlessOverruled());
   if (held) return held;
 
   void diagnostics.diagnose(ending);
   await stopLoneCorosync(context, ending, unit => stopRequests.requestOwnStop(unit));
-  return (await stopRequests.checkForHold()) ?? { ...ending, keepsCorosync: true };
+  const heldMeanwhile = await stopRequests.checkForHoldUnlessOverruled();
+  if (heldMeanwhile) return heldMeanwhile;
+
+  await writeStopNote('cut-off', context.identity.pid, context.ports.files);
+  return { ...ending, keepsCorosync: true };
 }
 
 /**

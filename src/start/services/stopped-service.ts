@@ -46,9 +46,12 @@ function hasStopEndedRestarts({ activeState, service }: UnitDetails): boolean {
 }
 
 /** Call this at the turn of a slow service that is down. In doubt it counts as stopped, unless it has gone down with corosync. */
-export async function wasStoppedWithoutCorosync({ ports }: RunContext, unit: string): Promise<boolean> {
-  const [details, daemon] = await Promise.all([ports.systemd.details(unit), ports.systemd.unit(corosync)]);
-  if (!isDownWithoutRestart(details) || details.stateChangeAt <= daemon.inactiveEnterAt) return false;
+export async function wasStoppedWithoutCorosync({ ports, progress }: RunContext, unit: string): Promise<boolean> {
+  const details = await ports.systemd.details(unit);
+  const corosyncLeftAt = progress.unitFacts.get(corosync)?.inactiveEnterAt ?? 0;
+  const hasEndedSince = isDownWithoutRestart(details) && details.stateChangeAt > corosyncLeftAt;
+  if (!hasEndedSince || details.activeEnterAt > corosyncLeftAt) return false;
+
   const { activeState, service } = details;
   return activeState === 'inactive' || (service?.result === 'signal' && service.mainExitStatus === sigterm);
 }

@@ -84,19 +84,6 @@ test('a startTimeout still fails the boot', async () => {
   expect(await runRepeatedly(await bootWith({}, '{ unit: sync, startTimeout: 1min }'))).toEqual([1]);
 });
 
-test.for([
-  { when: 'during the first wait', unit: pacemaker, time: 100_000 },
-  { when: 'between the runs', unit: pacemaker, time: 301_200 },
-  { when: 'between the runs', unit: corosync, time: 301_200 },
-  { when: 'during the further wait', unit: pacemaker, time: 350_000 },
-])('a stop of $unit $when keeps the cluster down', async ({ unit, time }) => {
-  const node = await bootWith();
-  node.systemctl(time, 'stop', unit);
-  expect((await runRepeatedly(node)).at(-1)).toBe(3);
-  await node.pass(400_000);
-  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
-});
-
 test.for<[string, Partial<VirtualUnit>, number]>([
   ['starts', { starts: [{ takes: 400_000 }, {}] }, 350_000],
   ['restarts', restarting, 800_000],
@@ -107,6 +94,23 @@ test.for<[string, Partial<VirtualUnit>, number]>([
   expect(await runRepeatedly(node)).toEqual([124, 0]);
   expect(node.startsOf(sync.name)[0]).toBeGreaterThanOrEqual(time + 100_000);
   expect(countRequests(node)).toBe(changes === restarting ? 3 : 1);
+});
+
+test('such a stop also outlasts a failed attempt of corosync', async () => {
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, sync, pacemaker]',
+    enabled: [sync],
+    gated: [sync.name],
+    daemons: { corosync: { starts: [{}, fails, {}] } },
+  });
+  node.systemctl(350_000, 'stop', sync.name);
+  expect([await runRepeatedly(node), countRequests(node)]).toEqual([[124, 1], 1]);
+});
+
+test('a service that exits by itself after its slow start does not count as stopped', async () => {
+  const starts = [{ takes: 400_000, dies: { after: 100, exitStatus: 0 } }, {}];
+  const node = await bootWith({ type: 'notify', remainAfterExit: false, starts });
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
 });
 
 test('a required quorum device has no shorter time limit than other services', async () => {

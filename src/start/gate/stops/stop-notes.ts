@@ -14,7 +14,7 @@ type StopNoteName =
   | 'stopping'
   /** At this time muster has begun its latest stop of the daemons. */
   | 'own-stop'
-  /** This process of muster.service has lost systemd, so it has not judged the last stops of its run. */
+  /** This process of muster.service has not judged the last stops of its run, as when it has lost systemd. */
   | 'cut-off'
   /** This process has stopped muster.service to get its lock, and has yet to start it again. */
   | 'takeover'

@@ -123,6 +123,15 @@ export class StopRequestWatcher implements Disposable {
     return this.checkForHold();
   }
 
+  /** Like `checkForHold`, but a request for any daemon since the stop ends the hold. */
+  async checkForHoldUnlessOverruled(): Promise<RunEnding | undefined> {
+    if (!(await this.checkForHold())) return undefined;
+    // A start that has just cancelled muster's own stop may not have reached its target yet.
+    const request = await this.#context.ports.systemd.follow(startRequestedTarget);
+    await untilAborted(request.ended, this.#context.stop.signal);
+    return this.checkForHoldAfterNewStart();
+  }
+
   /** Ends the hold if somebody has requested pacemaker since the stop, and returns true in that case. */
   async liftHoldIfStartedAgain(): Promise<boolean> {
     if (!(await this.checkForHold()) || !(await isManagerRequested(this.#context))) return false;
