@@ -22,19 +22,19 @@ import {
   wasRestartedBySystemd,
   type RunContext,
 } from '../context/run-context.ts';
-import { writeStopNote } from '../gate/stops/stop-notes.ts';
 import { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { enforceRejoinGuard, stopGuardWheneverUnneeded } from '../rejoin/rejoin-guard.ts';
 import { watchStopsOfServices } from '../services/later-stops.ts';
 import { findUnloadableServiceEnding } from '../services/unusable-service.ts';
-import { disownCorosyncWheneverDown, stopLoneCorosync } from '../stop/lone-corosync.ts';
+import { disownCorosyncWheneverDown } from '../stop/lone-corosync.ts';
 import { rollBackStartedStack, type RollbackResult } from '../stop/stop-in-order.ts';
 import { describeServiceExit, isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { hasEndedForGood } from '../verify/unit-down.ts';
 import { PrerequisiteWaiter } from '../wait/waiter.ts';
 import type { ActiveRun } from './begin-run.ts';
 import { convertErrorToEnding } from './end-run.ts';
-import { createUnitFailureEnding, willSystemdRestartMuster, type RunEnding } from './ending.ts';
+import { createUnitFailureEnding, type RunEnding } from './ending.ts';
+import { leavesCorosyncToNextRun, prepareNextRun } from './next-run.ts';
 
 /**
  * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
@@ -130,32 +130,6 @@ async function runAttempt(waiter: PrerequisiteWaiter, steps: AttemptSteps): Prom
   } finally {
     waiter.watchlist.stopAll();
   }
-}
-
-function leavesCorosyncToNextRun(context: RunContext, ending: RunEnding): boolean {
-  const isContinued = willSystemdRestartMuster(context, ending) && !ending.lostSystemd;
-  return isContinued && getClusterStackState(context) === 'corosync-alone';
-}
-
-/**
- * The next run starts the cluster again, so muster's stop of the lone corosync must not hide somebody's stop. Only the
- * watcher of this attempt can tell them apart.
- */
-async function prepareNextRun(
-  { context, diagnostics }: ActiveRun,
-  ending: RunEnding,
-  stopRequests: StopRequestWatcher,
-): Promise<RunEnding> {
-  const held = (await stopRequests.findStopOfRunningDaemon()) ?? (await stopRequests.checkForHoldUnlessOverruled());
-  if (held) return held;
-
-  void diagnostics.diagnose(ending);
-  await stopLoneCorosync(context, ending, unit => stopRequests.requestOwnStop(unit));
-  const heldMeanwhile = await stopRequests.checkForHoldUnlessOverruled();
-  if (heldMeanwhile) return heldMeanwhile;
-
-  await writeStopNote('cut-off', context.identity.pid, context.ports.files);
-  return { ...ending, keepsCorosync: true };
 }
 
 /**

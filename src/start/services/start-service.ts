@@ -114,10 +114,9 @@ export class ServiceStarter {
       return { is: 'active' };
     }
 
-    const isSlow = progress.earlierRuns.have('slow', unit);
-    const isStopped =
-      progress.earlierRuns.have('awaited-after-stop', unit) ||
-      (isSlow && (await wasStoppedWithoutCorosync(this.#context, unit)));
+    const { earlierRuns } = progress;
+    const isNewlyStopped = earlierRuns.have('slow', unit) && (await wasStoppedWithoutCorosync(this.#context, unit));
+    const isStopped = isNewlyStopped || earlierRuns.have('awaited-after-stop', unit);
     if (this.#waiter && isStopped) {
       progress.handled.add(unit);
       return this.#endAttempts({

@@ -1,8 +1,8 @@
 /** A run ends at 300 s with corosync alone, and the next run has to start the cluster. Somebody acts around that time. */
 import { expect, test, vi } from 'vitest';
-import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
-import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot, runRepeatedly, type Boot } from '../../gate/support/boot.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot, runRepeatedly, type Boot } from '../gate/support/boot.ts';
 
 const sync: VirtualUnit = {
   name: 'sync.service',
