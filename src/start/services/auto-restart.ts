@@ -123,7 +123,7 @@ export async function waitForDaemonsToReturn(context: RunContext): Promise<boole
   const began = ports.clock.now();
   while (!isBootWithRunningDaemons(context)) {
     const state = await ports.systemd.unit(daemon);
-    // A restart that is under way would not bring the parked services with it.
+    // If this run ended during the start of the daemon, nobody would start the parked services after it.
     const isStarting = state.job !== undefined && (isInactive(state) || state.activeState === 'activating');
     const giveUpAt = began + (isStarting ? Math.max(config.deadline, managerLimitMs) : managerLimitMs);
     if (ports.clock.now() >= giveUpAt || isDownWithoutRestart(state)) return false;

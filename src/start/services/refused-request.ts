@@ -64,6 +64,7 @@ async function waitForStopJob(
   );
 }
 
+/** Each further run for a service between the daemons would start corosync again, so their number is limited. */
 function mayNextRunContinue(context: RunContext, service: Service): boolean {
   return comesBetweenDaemons(service.unit, context.config) ? leaveStartToNextRun(context, service) : isBootRun(context);
 }

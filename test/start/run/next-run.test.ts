@@ -2,15 +2,8 @@
 import { expect, test, vi } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { boot, runRepeatedly, type Boot } from '../gate/support/boot.ts';
+import { boot, runRepeatedly, sync, type Boot } from '../gate/support/boot.ts';
 
-const sync: VirtualUnit = {
-  name: 'sync.service',
-  type: 'oneshot',
-  remainAfterExit: true,
-  timeoutStart: Infinity,
-  starts: [{ takes: 400_000 }],
-};
 const maintenance: VirtualUnit = { name: 'maintenance.service', type: 'simple', conflicts: [pacemaker] };
 
 function bootSlowly(stack = '{}'): Promise<Boot> {

@@ -2,15 +2,7 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker, qdevice } from '../../../src/cluster/unit-names.ts';
 import type { UnitState } from '../../../src/system/systemd/systemd.ts';
 import type { StartScript, VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { boot, follows, runRepeatedly, type Boot } from '../gate/support/boot.ts';
-
-const sync: VirtualUnit = {
-  name: 'sync.service',
-  type: 'oneshot',
-  remainAfterExit: true,
-  timeoutStart: Infinity,
-  starts: [{ takes: 400_000 }],
-};
+import { boot, follows, runRepeatedly, sync, type Boot } from '../gate/support/boot.ts';
 
 function bootWith(changes: Partial<VirtualUnit> = {}, entry = 'sync', more = ''): Promise<Boot> {
   const file = `version: 1\nservices: [corosync, ${entry}, pacemaker]\n${more}`;

@@ -2,15 +2,9 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { musterServiceUnit } from '../../../src/system/muster-units.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { boot, type Boot } from '../gate/support/boot.ts';
+import { boot, sync, type Boot } from '../gate/support/boot.ts';
 
-const drbd: VirtualUnit = {
-  name: 'drbd.service',
-  type: 'oneshot',
-  remainAfterExit: true,
-  timeoutStart: Infinity,
-  starts: [{ takes: 400_000 }],
-};
+const drbd: VirtualUnit = { ...sync, name: 'drbd.service' };
 
 const bootWith = (services: string): Promise<Boot> =>
   boot({ file: `version: 1\nservices: [${services}]`, enabled: [drbd], gated: [drbd.name] });

@@ -28,6 +28,14 @@ export const follows: VirtualUnit = { name: 'follows.service', type: 'simple', a
 export const wants: VirtualUnit = { ...follows, name: 'wants.service', wants: [pacemaker] };
 export const needs: VirtualUnit = { ...follows, name: 'needs.service', requires: [pacemaker] };
 export const afterBoot: VirtualUnit = { name: 'after-boot.service', type: 'simple', after: [multiUser] };
+/** Its start takes longer than the five minutes that muster gives a unit without a time limit. */
+export const sync: VirtualUnit = {
+  name: 'sync.service',
+  type: 'oneshot',
+  remainAfterExit: true,
+  timeoutStart: Infinity,
+  starts: [{ takes: 400_000 }],
+};
 /** The starts of a unit that fails at first. */
 export const failsAtFirst = { starts: [{ takes: 10, ends: { exitStatus: 1 } }, {}] } as const;
 
