@@ -142,8 +142,11 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
       // After=. systemd would delay that service anyway.
       for (const unit of after) dispensable.delete(unit);
       const busy = listBusy();
-      const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
       blockedAt ??= ports.clock.now();
+      // Nobody can give up a stop job or a slow service, and the caller would ask again at once.
+      if (busy.length === 0) return false;
+
+      const hasStarted = dispensable.size > 0 && (await startDepsTargetWithout(busy, dispensable, context));
       const isDue = isDeadline || ports.clock.now() >= getGiveUpTime();
       if (!hasStarted && !(isDue && leaveJobs(context, busy, stack, blockedAt))) return false;
       for (const unit of busy) ahead.delete(unit);

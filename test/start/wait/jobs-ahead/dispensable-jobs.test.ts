@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { corosync, pacemaker, qdevice, resourceAgentsDepsTarget } from '../../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../../harnesses/simulation/unit.ts';
-import { boot, lateBy, waitsForData } from '../../gate/support/boot.ts';
+import { boot, lateBy, runRepeatedly, sync, waitsForData } from '../../gate/support/boot.ts';
 
 const endless: VirtualUnit = { name: 'endless.service', type: 'oneshot', starts: [{ ends: 'never' }] };
 
@@ -37,4 +37,26 @@ test('giving up a unit ahead of a parked resource-agents-deps.target lets pacema
 
   if ((await node.run('up')).code === 124) await node.run('up');
   expect(node.started().filter(unit => [locks.name, pacemaker].includes(unit))).toEqual([locks.name, pacemaker]);
+});
+
+test('an active resource-agents-deps.target has no unit to give up while another job blocks the cluster', async () => {
+  const unused = { name: 'unused.service' };
+  const target: VirtualUnit = {
+    name: resourceAgentsDepsTarget,
+    initially: 'active',
+    wants: [unused.name],
+    after: [unused.name],
+  };
+  const file =
+    'version: 1\nprerequisites: { extra: { unit: unused, required: false, timeout: 5s } }\nservices: [corosync, sync, pacemaker]';
+  const hanging: VirtualUnit = { ...sync, starts: [{ ends: 'never' }] };
+  const node = await boot({ file, units: [unused, target], enabled: [hanging], gated: [sync.name] });
+  let requests = 0;
+  node.world.host.commands.answer(['systemctl', 'start', '--job-mode=ignore-dependencies', target.name], () => {
+    requests += 1;
+    // The refusal ends what would otherwise be an endless loop.
+    return { exitCode: requests > 3 ? 1 : 0 };
+  });
+
+  expect([await runRepeatedly(node, 2), requests]).toEqual([[124, 124], 0]);
 });
