@@ -61,6 +61,8 @@ export function plainService(changes: Partial<ServiceDetails> = {}): ServiceDeta
     restart: 'no',
     restarts: 0,
     mainPid: 0,
+    controlPid: 0,
+    hasRelativeCommand: false,
     lastPid: 0,
     mainExitCode: 0,
     mainExitStatus: 0,

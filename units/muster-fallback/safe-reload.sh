@@ -1,14 +1,37 @@
-# Leaves out a reload that would make systemd kill a service. src/start/gate/parking/safe-reload.ts explains why.
+# Leaves out a reload that would make a start fail. src/start/gate/parking/safe-reload.ts explains why.
 
 # Fails if it has not reloaded systemd.
 reload_unless_harmful() {
-  [ -z "$(services_past_limit TimeoutStartUSec activating,reloading)" ] || return 1
-  [ -z "$(services_past_limit TimeoutStopUSec deactivating)" ] || return 1
+  [ -z "$(units_at_risk)" ] || return 1
   with_retries systemctl daemon-reload
 }
 
-services_past_limit() { # LIMIT_PROPERTY ACTIVE_STATES
-  show_each "StateChangeTimestampMonotonic,$1" "$(services_in_state "$2")" | while read -r unit facts; do
+units_at_risk() {
+  starting_services=$(units_in_state service activating,reloading)
+  stopping_services=$(units_in_state service deactivating)
+  those_past_limit TimeoutStartUSec "$starting_services"
+  those_past_limit TimeoutStopUSec "$stopping_services"
+  those_waiting_for_pid_file "$starting_services"
+  case $(systemd_version) in
+    239 | 24[0-4]) units_in_state mount mounting ;;
+    247 | 248) those_with_relative_command "$starting_services $stopping_services" ;;
+  esac
+}
+
+systemd_version() {
+  with_retries systemctl show --property=Version | sed 's/^[^0-9]*//; s/[^0-9].*//'
+}
+
+those_waiting_for_pid_file() { # SERVICES
+  show_each Type,SubState,ControlPID "$1" | grep -w Type=forking | grep -w ControlPID=0 | grep -E ' SubState=start(-post)?( |$)'
+}
+
+those_with_relative_command() { # SERVICES
+  show_each ExecCondition,ExecStartPre,ExecStart,ExecStartPost,ExecReload,ExecStop,ExecStopPost "$1" | grep '={ path=[^/]'
+}
+
+those_past_limit() { # LIMIT_PROPERTY SERVICES
+  show_each "StateChangeTimestampMonotonic,$1" "$2" | while read -r unit facts; do
     read_facts "$facts"
     read_uptime
     limit=$(seconds_in "$(printf %s "$facts" | sed "s/StateChangeTimestampMonotonic=[0-9]*//; s/$1=//")")
@@ -17,9 +40,9 @@ services_past_limit() { # LIMIT_PROPERTY ACTIVE_STATES
   done
 }
 
-# The pause before a restart has no such limit.
-services_in_state() { # ACTIVE_STATES
-  with_retries systemctl list-units --no-legend --full --plain --type=service --state="$1" |
+# Nothing is at risk in the pause before a restart.
+units_in_state() { # TYPE STATES
+  with_retries systemctl list-units --no-legend --full --plain --type="$1" --state="$2" |
     while read -r unit _ _ sub_state _; do
       case $sub_state in *auto-restart*) ;; *) printf '%s\n' "$unit" ;; esac
     done | grep -vxE "$own_units"

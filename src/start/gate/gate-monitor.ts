@@ -32,6 +32,7 @@ import { getServiceId } from './unit-ids.ts';
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const pollIntervalMs: Milliseconds = 500;
 const endingGatePollMs: Milliseconds = 20;
+const reloadRetryMs: Milliseconds = 3000;
 /** A few steps may fail because a job has just ended or systemd is busy. So many in a row show a lasting fault. */
 const maxFailedSteps = 10;
 
@@ -319,7 +320,7 @@ export class GateMonitor {
   }
 
   async #parkAll(): Promise<void> {
-    await this.#gatedJobs.lateStart.repeatRefusedReload();
+    await this.#gatedJobs.lateStart.repeatMissedReload();
     await this.prepareLateStart();
     const parked = await this.#gatedJobs.parkAll(this.passingUnit);
     if (parked === undefined) return;
@@ -335,6 +336,8 @@ export class GateMonitor {
       return;
     await this.#waitingUnits.load();
     await this.prepareLateStart();
+    if (this.#gatedJobs.lateStart.hasLeftOutReload)
+      this.#checkParkedAt = Math.min(this.#checkParkedAt, this.#context.ports.clock.now() + reloadRetryMs);
     await this.#parkedStarter.startDueUnits();
   }
 }

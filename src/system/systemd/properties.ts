@@ -134,6 +134,16 @@ const settingFields = {
   restart: text('Restart'),
 };
 
+const commandProperties = [
+  'ExecCondition',
+  'ExecStartPre',
+  'ExecStart',
+  'ExecStartPost',
+  'ExecReload',
+  'ExecStop',
+  'ExecStopPost',
+];
+
 const serviceFields = {
   ...settingFields,
   /** The result of the last run, such as `success`, `exit-code`, `signal`, `timeout` or `exec-condition`. */
@@ -143,6 +153,11 @@ const serviceFields = {
   slice: text('Slice'),
   restarts: count('NRestarts'),
   mainPid: count('MainPID'),
+  /** The process of another Exec…= line than the main one, or the parent of a forking daemon. */
+  controlPid: count('ControlPID'),
+  /** True if systemd has to search for the program of an Exec…= line. */
+  hasRelativeCommand: (service: BusProperties) =>
+    commandProperties.flatMap(key => decodeCommands(service, key)).some(({ path }) => !path.startsWith('/')),
   /**
    * The id of the last main process, or 0 if there was none yet. It stays when the process has ended and `mainPid` is
    * 0.
@@ -307,6 +322,7 @@ type CommandRow = [
 ];
 
 interface ExecCommand {
+  readonly path: string;
   readonly argv: readonly string[];
   /** True if the line has the prefix `-`. */
   readonly mayFail: boolean;
@@ -322,7 +338,8 @@ export const exitedCode = 1;
 
 function decodeCommands(service: BusProperties, key: string): ExecCommand[] {
   const rows = (service[key] ?? []) as CommandRow[];
-  return rows.map(([, argv, mayFail, , startMonotonic, , , , code, status]) => ({
+  return rows.map(([path, argv, mayFail, , startMonotonic, , , , code, status]) => ({
+    path,
     argv,
     mayFail,
     startedAtUs: Number(startMonotonic ?? 0),

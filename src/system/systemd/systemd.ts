@@ -218,6 +218,10 @@ export interface Systemd {
   close(): void;
 }
 
+export async function readMajorVersion(systemd: Pick<Systemd, 'version'>): Promise<number> {
+  return Number(/\d+/.exec(await systemd.version())?.[0]);
+}
+
 export const changingStates: readonly string[] = ['activating', 'deactivating', 'reloading'];
 
 /** Checks whether a unit is up, as `systemctl is-active` counts it. A unit whose state is not known yet is not up. */

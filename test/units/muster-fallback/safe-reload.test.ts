@@ -1,8 +1,9 @@
-/** muster and its fallback both decide whether a reload would kill a service. Each case runs on both, 7300 s after the boot. */
+/** muster and its fallback both decide whether a reload would harm a unit. Each case runs on both, 7300 s after the boot. */
 import { expect, test } from 'vitest';
 import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { reloadUnlessHarmful } from '../../../src/start/gate/parking/safe-reload.ts';
-import type { ActiveState, Systemd } from '../../../src/system/systemd/systemd.ts';
+import type { ActiveState, Systemd, UnitDetails } from '../../../src/system/systemd/systemd.ts';
+import { decodeUnitDetails } from '../../../src/system/systemd/properties.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { showUnits, systemdOf, type Facts, type Units } from './support/both-sides.ts';
 import { parkedNode } from './support/scenes.ts';
@@ -21,7 +22,17 @@ interface Case {
   readonly unit?: string;
   readonly start?: keyof typeof limits;
   readonly stop?: keyof typeof limits;
+  readonly version?: string;
+  readonly type?: string;
+  readonly controlPid?: number;
+  /** The program of ExecStartPre=. */
+  readonly program?: string;
 }
+
+const inState = (subState: string): Facts => ({ ...since(5), subState });
+const forking = { type: 'forking', facts: inState('start') };
+const mounting = { unit: 'srv-data.mount', facts: inState('mounting') };
+const relative = { program: 'modprobe', facts: inState('start-pre'), version: '247.3-7+deb11u7' };
 
 test.for<[service: string, reloads: boolean, Case]>([
   ['starts within its limit', true, { facts: since(80) }],
@@ -38,19 +49,51 @@ test.for<[service: string, reloads: boolean, Case]>([
   ['pauses before its restart', true, { facts: { ...since(100), subState: 'auto-restart' } }],
   ['has just been unloaded', true, { facts: { activeState: 'deactivating', stateChangeAt: 0 } }],
   ['is muster itself', true, { facts: since(7000), unit: 'muster.service' }],
-])('if a service %s, systemd reloads: %s', async ([, reloads, { facts, unit = db, ...limit }]) => {
-  const { start = '1min 30s', stop = '1min 30s' } = limit;
+  ['waits for its PID file', false, forking],
+  ['waits for it after ExecStartPost=', false, { ...forking, facts: inState('start-post') }],
+  ['has not forked yet', true, { ...forking, controlPid: 1020 }],
+  ['forks, but pauses before its restart', true, { ...forking, facts: inState('auto-restart') }],
+  ['waits for a notification', true, { ...forking, type: 'notify' }],
+  ['mounts on systemd 239', false, { ...mounting, version: '239 (239-82.el8)' }],
+  ['mounts on systemd 244', false, { ...mounting, version: 'v244.5-1' }],
+  ['mounts on systemd 245', true, { ...mounting, version: '245.4-4ubuntu3' }],
+  ['has just mounted on systemd 239', true, { ...mounting, facts: inState('mounting-done'), version: '239' }],
+  ['has a relative command on systemd 247', false, relative],
+  ['stops with one', false, { ...relative, facts: since(5, 'deactivating') }],
+  ['runs with one', true, { ...relative, facts: since(5, 'active') }],
+  ['has one on systemd 249', true, { ...relative, version: '249.11' }],
+  ['has an absolute command on systemd 247', true, { ...relative, program: '/sbin/modprobe' }],
+])('if a unit %s, systemd reloads: %s', async ([, reloads, { facts, unit = db, ...settings }]) => {
+  const { start = '1min 30s', stop = '1min 30s', version = '257.9' } = settings;
+  const { type = 'simple', controlPid = 0, program = '/bin/true' } = settings;
   const units: Units = { [pacemaker]: { activeState: 'active' }, [guests]: { refuseManualStart: true }, [unit]: facts };
   const node = parkedNode(`${guests} follows`);
   showUnits(node, units);
-  node.set(unit, { TimeoutStartUSec: start, TimeoutStopUSec: stop });
+  node.set('manager', { Version: version });
+  node.set(unit, { TimeoutStartUSec: start, TimeoutStopUSec: stop, Type: type, ControlPID: controlPid });
+  node.set(unit, { ExecStartPre: `{ path=${program} ; argv[]=${program} drbd ; ignore_errors=no }` });
   node.beforeQueryOf(guests, () => node.write('/proc/uptime', `${now / 1000}.08 0.00\n`));
   const { orders } = node.run('unpark');
   expect(orders.includes('daemon-reload'), 'the fallback').toBe(reloads);
 
   const clock = createVirtualClock();
   await clock.advance(now);
-  const settings = () => Promise.resolve({ timeoutStartMs: limits[start], timeoutStopMs: limits[stop] });
-  const systemd = { ...systemdOf(units), settings, reload: () => Promise.resolve() } as unknown as Systemd;
+  const service = {
+    TimeoutStartUSec: limits[start] * 1000,
+    TimeoutStopUSec: limits[stop] * 1000,
+    Type: type,
+    ControlPID: controlPid,
+    ExecStartPre: [[program, [program, 'drbd'], false]],
+  };
+  const details: UnitDetails = {
+    ...decodeUnitDetails(unit, {}, unit.endsWith('.service') ? service : undefined),
+    ...facts,
+  };
+  const systemd = {
+    ...systemdOf(units),
+    details: () => Promise.resolve(details),
+    version: () => Promise.resolve(version),
+    reload: () => Promise.resolve(),
+  } as Systemd;
   expect(await reloadUnlessHarmful({ clock, systemd }), 'muster').toBe(reloads);
 });

@@ -221,7 +221,8 @@ export class VirtualUnitInstance {
       return;
     }
 
-    this.enter('activating', type === 'simple' ? 'start-pre' : 'start');
+    const ofService = type === 'simple' ? 'start-pre' : 'start';
+    this.enter('activating', name.endsWith('.mount') ? 'mounting' : ofService);
     const limit = this.#startTimeout();
     if (ends === 'never' || takes > limit) this.plan(limit, () => this.fail({ signal: 15 }, 'timeout'));
     else this.plan(takes, () => (ends === 'active' ? this.started(start) : this.fail(ends)));

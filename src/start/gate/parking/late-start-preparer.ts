@@ -34,7 +34,7 @@ export class LateStartPreparer {
   readonly #waiting: WaitingUnitTracker;
   #isPrepared = false;
   #watchesForStops = false;
-  #wasReloadRefused = false;
+  #missedReload: 'refused' | 'left-out' | undefined;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
   #recordedConfig: Config | undefined;
 
@@ -43,12 +43,17 @@ export class LateStartPreparer {
     this.#waiting = waiting;
   }
 
+  /** True while a reload would harm a unit. Each `prepare` then asks again. */
+  get hasLeftOutReload(): boolean {
+    return this.#missedReload === 'left-out';
+  }
+
   /** Does all steps once, as soon as a unit waits. If the cluster `isStarting` already, only the oneshots still matter. */
   async prepare({ isStarting }: { readonly isStarting: boolean }): Promise<void> {
     const { config, ports } = this.#context;
     if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
     this.#recordedConfig = config;
-    if (isStarting) await this.repeatRefusedReload();
+    if (isStarting || this.hasLeftOutReload) await this.repeatMissedReload();
     if (this.#isPrepared || this.#waiting.all.every(({ role }) => role === 'beyond')) return;
 
     await this.#waiting.recordStops();
@@ -64,6 +69,7 @@ export class LateStartPreparer {
 
   /** The rest of `prepare` comes later, because it judges mounts and triggers that are still on their way. */
   async watchForStopsOnce(): Promise<void> {
+    if (this.hasLeftOutReload) await this.repeatMissedReload();
     if (this.#watchesForStops) return;
     await this.#watchForStops();
     this.#watchesForStops = true;
@@ -100,10 +106,10 @@ export class LateStartPreparer {
   }
 
   /** Call this when the drop-ins begin to matter: before parking, and before a late start. */
-  async repeatRefusedReload(): Promise<void> {
-    if (!this.#wasReloadRefused) return;
+  async repeatMissedReload(): Promise<void> {
+    if (this.#missedReload === undefined) return;
     await this.#reload();
-    await this.#waiting.recordStoppedBoundUnits();
+    if (!this.hasLeftOutReload) await this.#waiting.recordStoppedBoundUnits();
   }
 
   async #prepareWait(): Promise<void> {
@@ -170,10 +176,11 @@ export class LateStartPreparer {
   async #reload(): Promise<void> {
     try {
       const hasReloaded = await reloadUnlessHarmful(this.#context.ports);
-      this.#wasReloadRefused = !hasReloaded;
+      this.#missedReload = hasReloaded ? undefined : 'left-out';
     } catch (error) {
       logError(error);
-      this.#wasReloadRefused ||= error instanceof SystemdError && !error.isTransient;
+      const isRefused = error instanceof SystemdError && !error.isTransient;
+      if (isRefused || this.hasLeftOutReload) this.#missedReload = 'refused';
     }
   }
 }

@@ -1,34 +1,62 @@
 /**
- * A reload makes systemd forget the extra time that a service has asked for (EXTEND_TIMEOUT_USEC=), as a database does
- * during its recovery. systemd then kills a service that is past its own limit, which is worse than a drop-in that is
- * not loaded. units/muster-fallback/safe-reload.sh has the same rule.
+ * A reload makes systemd forget parts of a start that is under way, and that start then fails. This is worse than a
+ * drop-in that is not loaded. units/muster-fallback/safe-reload.sh has the same rules.
  */
 import { logError } from '../../../lib/debug-log.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isAutoRestartPending, SystemdError } from '../../../system/systemd/systemd.ts';
+import {
+  isAutoRestartPending,
+  readMajorVersion,
+  SystemdError,
+  type ServiceDetails,
+  type UnitDetails,
+} from '../../../system/systemd/systemd.ts';
 
 type ReloadPorts = Pick<Ports, 'clock' | 'systemd'>;
 
+/** An older systemd marks a mount as failed if it completes during a reload. */
+const minVersionForMounts = 245;
+/** These forget a running command that has no absolute path, and skip the lines after it. */
+const versionsThatLoseCommands = [247, 248];
+
 /** Returns false if muster has left the reload out. Throws like `systemd.reload`. */
 export async function reloadUnlessHarmful(ports: ReloadPorts): Promise<boolean> {
-  if (await isAnyServicePastItsLimit(ports).catch(isSystemdSilent)) return false;
+  if (await isAnyUnitAtRisk(ports).catch(isSystemdSilent)) return false;
   await ports.systemd.reload();
   return true;
 }
 
-async function isAnyServicePastItsLimit(ports: ReloadPorts): Promise<boolean> {
-  const changing = await ports.systemd.changingUnits();
-  const services = changing.filter(unit => unit.endsWith('.service') && !isMusterUnit(unit));
-  return (await Promise.all(services.map(unit => isPastItsLimit(unit, ports)))).includes(true);
+async function isAnyUnitAtRisk({ clock, systemd }: ReloadPorts): Promise<boolean> {
+  const changing = await systemd.changingUnits();
+  const names = changing.filter(unit => /\.(service|mount)$/.test(unit) && !isMusterUnit(unit));
+  if (names.length === 0) return false;
+
+  const reading = Promise.all(names.map(unit => systemd.details(unit)));
+  const [units, version] = await Promise.all([reading, readMajorVersion(systemd)]);
+  return units.some(unit => isAtRisk(unit, version, clock.now()));
 }
 
-async function isPastItsLimit(unit: string, { clock, systemd }: ReloadPorts): Promise<boolean> {
-  const [facts, settings] = await Promise.all([systemd.unit(unit), systemd.settings(unit)]);
+function isAtRisk(unit: UnitDetails, version: number, now: Milliseconds): boolean {
+  const { service } = unit;
+  if (service === undefined) return unit.subState === 'mounting' && version < minVersionForMounts;
+  if (isAutoRestartPending(unit)) return false;
+  if (service.hasRelativeCommand && versionsThatLoseCommands.includes(version)) return true;
+  return isPastItsLimit(unit, service, now) || waitsForPidFile(unit, service);
+}
+
+/** Such a service lives on extra time (EXTEND_TIMEOUT_USEC=), as a database does during its recovery. */
+function isPastItsLimit(unit: UnitDetails, service: ServiceDetails, now: Milliseconds): boolean {
   // systemd forgets the times of a unit that has stopped meanwhile.
-  if (settings === undefined || facts.stateChangeAt === 0 || isAutoRestartPending(facts)) return false;
-  const limit = facts.activeState === 'deactivating' ? settings.timeoutStopMs : settings.timeoutStartMs;
-  return clock.now() - facts.stateChangeAt > limit;
+  if (unit.stateChangeAt === 0) return false;
+  const limit = unit.activeState === 'deactivating' ? service.timeoutStopMs : service.timeoutStartMs;
+  return now - unit.stateChangeAt > limit;
+}
+
+/** systemd would no longer watch for that file, and kill the daemon at its time limit. */
+function waitsForPidFile({ subState }: UnitDetails, { type, controlPid }: ServiceDetails): boolean {
+  return type === 'forking' && ['start', 'start-post'].includes(subState) && controlPid === 0;
 }
 
 /** A denied query must not cost the reload. If systemd does not answer, the reload would only wait as long again. */

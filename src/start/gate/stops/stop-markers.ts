@@ -8,7 +8,13 @@ import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
 import { isMusterUnit, musterWaitingTarget, stopMarkerPrefix } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { hasQueuedStartJob, isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  hasQueuedStartJob,
+  isUp,
+  readMajorVersion,
+  type Systemd,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -129,8 +135,7 @@ export async function writeStopMarkerDropIns(
     files.write(markerDropInPath(unit), `# Written by muster for this boot.\n[Unit]\n${settings.join('\n')}\n`);
 
   await startStopMarkerUnlessUp(musterWaitingTarget, systemd);
-  const version = await systemd.version();
-  const hasOnSuccess = Number(/\d+/.exec(version)?.[0]) >= minVersionForOnSuccess;
+  const hasOnSuccess = (await readMajorVersion(systemd)) >= minVersionForOnSuccess;
   const withBindsToMarker = bound.filter(unit => watched.includes(unit) && isUnitName(bindsToMarkerName(unit)));
   await Promise.all(withBindsToMarker.map(unit => systemd.startAtOnce(bindsToMarkerName(unit))));
   for (const unit of await findUnitsLackingMarkerDropIn(watched, readUnit)) {

@@ -16,7 +16,7 @@ export const directives = words(`
   RestartPreventExitStatus RestartSec RestrictAddressFamilies RestrictNamespaces RestrictRealtime RestrictSUIDSGID RuntimeDirectory
   RuntimeDirectoryPreserve RuntimeMaxSec StandardOutput StartLimitIntervalSec StateDirectory StopWhenUnneeded SuccessExitStatus
   SyslogIdentifier SystemCallArchitectures SystemCallErrorNumber SystemCallFilter TimeoutStartSec TimeoutStopSec Type User WantedBy Wants
-  WorkingDirectory StartLimitBurst UnsetEnvironment DefaultEnvironment DefaultTimeoutStopSec JobTimeoutSec FailureAction
+  OnActiveSec WorkingDirectory StartLimitBurst UnsetEnvironment DefaultEnvironment DefaultTimeoutStopSec JobTimeoutSec FailureAction
 `);
 
 /** Newer ones. An older systemd warns of the line and ignores it. */
@@ -38,7 +38,9 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
 };
 
 /** These are no directives, but answers of `systemctl show`. */
-export const properties = ['ActiveState', 'ExecMainStatus', 'InvocationID', 'Job', 'MainPID', 'NRestarts', 'Result'];
+export const properties = words(
+  'ActiveState ControlPID ExecMainStatus InvocationID Job MainPID NRestarts Result SubState',
+);
 
 /** Verbs and options. An older systemd refuses a command with an unknown one, so these are all known to 239. */
 export const commands: Readonly<Record<string, readonly string[]>> = {

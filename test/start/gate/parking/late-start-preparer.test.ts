@@ -32,6 +32,28 @@ test.each([
   expect([[...asked], node.startsOf(pacemaker)]).toEqual([times, [200_300]]);
 });
 
+test.each([
+  { takes: 20_000, time: 20_000 },
+  { takes: 130_000, time: 132_000 },
+])('a mount of $takes ms on systemd 239 postpones the reload to $time', async ({ takes, time }) => {
+  const mount = { name: 'srv-media.mount', timeoutStart: Infinity, starts: [{ takes }] };
+  const node = await lateBy(200_000, { ...needsReload, units: [...(needsReload.units ?? []), mount] });
+  const { systemd } = node.world;
+  const { clock } = node.ports;
+  const beganAt = clock.now();
+  const reload = systemd.reload.bind(systemd);
+  const times = new Set<number>();
+  systemd.version = () => Promise.resolve('239');
+  systemd.reload = () => {
+    times.add(clock.now() - beganAt);
+    return reload();
+  };
+  systemd.administrator.start(mount.name);
+
+  await node.run('up');
+  expect([[...times], startsOfAll(node, [multiUser, pacemaker])]).toEqual([[time], [[90_000], [200_300]]]);
+});
+
 test('the job of a timer runs again after a service that has waited in a boot without parking', async () => {
   const [agent, job, timer] = ['agent.service', 'job.service', 'job.timer'];
   const node = await lateBy(60_000, {

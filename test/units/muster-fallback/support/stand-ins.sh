@@ -39,10 +39,11 @@ _list_jobs() {
   done <"$_state/names"
 }
 
-_list_services() { # ACTIVE_STATES
+_list_units() { # TYPE STATES
   while read -r _unit; do
+    [ "${_unit##*.}" = "${1%% *}" ] || continue
     _load "$_unit"
-    case $_unit,$1, in *.service*,"$ActiveState",*) printf '%s loaded %s %s\n' "$_unit" "$ActiveState" "$SubState" ;; esac
+    case ,$2, in *,"$ActiveState",* | *,"$SubState",*) printf '%s loaded %s %s\n' "$_unit" "$ActiveState" "$SubState" ;; esac
   done <"$_state/names"
 }
 
@@ -127,9 +128,10 @@ systemctl() {
   [ "$_verb" != start ] || [ ! -e "$_state/starts-are-refused" ] || return 4
   case $_verb in
     list-jobs) _list_jobs ;;
-    list-units) _list_services "${_options##*--state=}" ;;
+    list-units) _list_units "${_options##*--type=}" "${_options##*--state=}" ;;
     is-system-running) if [ -e "$_state/node-shuts-down" ]; then echo stopping; else echo starting; fi ;;
     show)
+      [ -n "$_units" ] || _show manager
       for _unit in $_units; do
         _show "$_unit"
         [ "$_units" = " $_unit" ] || echo
