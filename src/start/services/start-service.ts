@@ -115,7 +115,8 @@ export class ServiceStarter {
     }
 
     const { earlierRuns } = progress;
-    const isNewlyStopped = earlierRuns.have('slow', unit) && (await wasStoppedWithoutCorosync(this.#context, unit));
+    const isLeftByEarlierRun = earlierRuns.have('slow', unit) && !progress.attempts.has(unit);
+    const isNewlyStopped = isLeftByEarlierRun && (await wasStoppedWithoutCorosync(this.#context, unit));
     const isStopped = isNewlyStopped || earlierRuns.have('awaited-after-stop', unit);
     if (this.#waiter && isStopped) {
       progress.handled.add(unit);

@@ -51,6 +51,17 @@ test('corosync does not come and go if the next start is slow too', async () => 
 });
 
 const fails: StartScript = { takes: 10, ends: { exitStatus: 1 } };
+
+test("muster's own run of a slow oneshot is no stop for the next attempt of the stack", async () => {
+  const node = await boot({
+    file: 'version: 1\nservices: [corosync, sync, pacemaker]\nstack: { attempts: 2 }',
+    enabled: [{ ...sync, remainAfterExit: false, starts: [{ ...fails, takes: 400_000 }, { takes: 100 }] }],
+    gated: [sync.name],
+    daemons: { pacemaker: { starts: [fails, fails, fails, {}] } },
+  });
+  expect([await runRepeatedly(node), node.world.isActive('pacemaker')]).toEqual([[124, 0], true]);
+});
+
 const restarting = { restartAfter: 20_000, starts: [...Array.from({ length: 50 }, () => fails), {}] };
 const ofCorosync = { requires: [corosync], after: [corosync] };
 
