@@ -49,7 +49,10 @@ is_admitted() {
   grep -qsx 'admitted corosync.service' "$folder/results" || return 1
   # That file outlasts a soft-reboot.
   is_in_this_boot "$(property corosync.service ConditionTimestampMonotonic)" || return 1
-  ! is_in_this_boot "$(property corosync.service ActiveEnterTimestampMonotonic)"
+  is_in_this_boot "$(property corosync.service ActiveEnterTimestampMonotonic)" || return 0
+  # muster's stop of a lone corosync brings that mark back.
+  [ "$(property corosync.service ActiveState)" = inactive ] || return 1
+  ! is_in_this_boot "$(property pacemaker.service InactiveExitTimestampMonotonic)"
 }
 
 has_crashed() {

@@ -2,7 +2,7 @@
  * Connects a run to the rejoin guard, which can keep a crashed node out of the cluster. The run asks whether the node
  * may join, and later checks that muster-guard.service would notice the next crash.
  */
-import { corosync } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../cluster/unit-names.ts';
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -118,7 +118,8 @@ async function hasStartBegun(context: RunContext): Promise<boolean> {
 
 /**
  * True if an earlier run of this boot was allowed to start corosync, and corosync has only failed to start since. Such a
- * failure leaves the marker of a crash, which must not cost the next run its attempts.
+ * failure leaves the marker of a crash, which must not cost the next run its attempts. muster's stop of a lone corosync
+ * brings that marker back.
  */
 async function hasAdmittedStartFailed({ ports }: RunContext): Promise<boolean> {
   const admittedAt = Number(await ports.files.read(admissionPath).catch(logError));
@@ -126,8 +127,8 @@ async function hasAdmittedStartFailed({ ports }: RunContext): Promise<boolean> {
 
   const facts = await ports.systemd.unit(corosync);
   const hasRunSince = Math.max(facts.activeEnterAt, facts.activeExitAt) > admittedAt;
-  if (hasRunSince) return false;
-  return wasTriedInVain(facts) || facts.inactiveExitAt > facts.activeEnterAt;
+  if (!hasRunSince) return wasTriedInVain(facts) || facts.inactiveExitAt > facts.activeEnterAt;
+  return facts.activeState === 'inactive' && (await ports.systemd.unit(pacemaker)).inactiveExitAt < admittedAt;
 }
 
 /**

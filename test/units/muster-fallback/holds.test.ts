@@ -1,7 +1,7 @@
 /** muster and its fallback decide a hold alike, from the same files. */
 import { utimesSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { corosync } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { EarlierRuns } from '../../../src/start/context/earlier-runs.ts';
 import {
   createRejoinGuard,
@@ -101,9 +101,19 @@ test.each<[string, string, boolean]>([
 });
 
 const failed = { ActiveState: 'failed', ConditionTimestampMonotonic: 40_000 };
+const stopped = { ...failed, ActiveState: 'inactive', ActiveEnterTimestampMonotonic: 50_000 };
 const afterCleanBoot = { file: hold, history: 'orderly stop, boot, muster' };
 
-test.each([
+interface AdmittedCase {
+  readonly what: string;
+  readonly file: string;
+  readonly history: string;
+  readonly state: Parameters<Machine['set']>[1];
+  readonly pacemakerAt?: number;
+  readonly started: readonly string[];
+}
+
+test.each<AdmittedCase>([
   { what: 'has failed to start', ...afterCleanBoot, state: failed, started: daemons },
   {
     what: 'has failed after a release',
@@ -120,8 +130,10 @@ test.each([
     started: daemons,
   },
   { what: 'has crashed', ...afterCleanBoot, state: { ...failed, ActiveEnterTimestampMonotonic: 50_000 }, started: [] },
+  { what: 'has run alone until a stop', ...afterCleanBoot, state: stopped, started: daemons },
+  { what: 'has stopped after pacemaker has run', ...afterCleanBoot, state: stopped, pacemakerAt: 51_000, started: [] },
   { what: 'has crashed before a soft-reboot', ...afterCleanBoot, state: {}, started: [] },
-])('muster has admitted the node, and corosync $what', async ({ file, history, state, started }) => {
+])('muster has admitted the node, and corosync $what', async ({ file, history, state, pacemakerAt = 0, started }) => {
   const node = parkedNode();
   configure(node, file);
   expect(await isHeldAfter(node, file, history)).toBe(false);
@@ -132,6 +144,7 @@ test.each([
 
   node.write(`${rejoinGuardFolder}/running`, 'the-attempt\n');
   node.set(corosync, state);
+  node.set(pacemaker, { InactiveExitTimestampMonotonic: pacemakerAt });
   expect(fallBack(node).started).toEqual(started);
 });
 

@@ -256,8 +256,25 @@ WantedBy=multi-user.target
   ],
 };
 
+const isGuarded: Life = {
+  ...outlastsCorosync,
+  title: 'a guarded node has a slow service',
+  config: `${outlastsCorosync.config}rejoin: { afterUncleanShutdown: hold }\n`,
+  files: unitFiles({ 'corosync.service.d/fail.conf': "[Service]\nExecStartPre=/bin/sh -c '! mkdir /run/tried'\n" }),
+  events: [
+    {
+      title: 'a failed first attempt holds no run',
+      steps: [...corosyncHasLeft, ...endsItsStart],
+      wanted: 'up',
+      plain: 'down',
+      checks: [endsReady],
+    },
+  ],
+};
+
 compareBesideEnable([
   outlastsCorosync,
+  isGuarded,
   hanging,
   failing,
   losesDependency,
