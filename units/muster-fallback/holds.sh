@@ -51,7 +51,7 @@ is_admitted() {
   is_in_this_boot "$(property corosync.service ConditionTimestampMonotonic)" || return 1
   is_in_this_boot "$(property corosync.service ActiveEnterTimestampMonotonic)" || return 0
   # muster's stop of a lone corosync brings that mark back.
-  [ "$(property corosync.service ActiveState)" = inactive ] || return 1
+  has_word "$cluster" pacemaker.service && [ "$(property corosync.service ActiveState)" = inactive ] || return 1
   ! is_in_this_boot "$(property pacemaker.service InactiveExitTimestampMonotonic)"
 }
 

@@ -19,7 +19,7 @@ import {
   isUpWithoutJob,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
-import { emitWarning, getClusterStackState, type RunContext } from '../context/run-context.ts';
+import { emitWarning, getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { requestUnitStart } from '../services/start-job.ts';
 import {
@@ -117,18 +117,19 @@ async function hasStartBegun(context: RunContext): Promise<boolean> {
 }
 
 /**
- * True if an earlier run of this boot was allowed to start corosync, and corosync has only failed to start since. Such a
- * failure leaves the marker of a crash, which must not cost the next run its attempts. muster's stop of a lone corosync
- * brings that marker back.
+ * True if an earlier run of this boot was allowed to start corosync, and the cluster has not come up since. A failed
+ * start leaves the marker of a crash, which must not cost the next run its attempts.
  */
-async function hasAdmittedStartFailed({ ports }: RunContext): Promise<boolean> {
+async function hasAdmittedStartFailed({ config, ports }: RunContext): Promise<boolean> {
   const admittedAt = Number(await ports.files.read(admissionPath).catch(logError));
   if (Number.isNaN(admittedAt) || !(await isInThisBoot(admittedAt, ports.systemd))) return false;
 
   const facts = await ports.systemd.unit(corosync);
   const hasRunSince = Math.max(facts.activeEnterAt, facts.activeExitAt) > admittedAt;
   if (!hasRunSince) return wasTriedInVain(facts) || facts.inactiveExitAt > facts.activeEnterAt;
-  return facts.activeState === 'inactive' && (await ports.systemd.unit(pacemaker)).inactiveExitAt < admittedAt;
+  // muster's stop of a lone corosync brings that marker back.
+  if (facts.activeState !== 'inactive' || !listServiceUnits(config).includes(pacemaker)) return false;
+  return (await ports.systemd.unit(pacemaker)).inactiveExitAt < admittedAt;
 }
 
 /**

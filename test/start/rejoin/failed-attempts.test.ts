@@ -108,3 +108,13 @@ test('the marker still holds the node if pacemaker has run too', async () => {
   await systemctl(node, 'stop', pacemaker, corosync);
   expect(await typeUp(node)).toBe(3);
 });
+
+test('so it does if corosync is the whole cluster', async () => {
+  const node = await bootWithGuard([fails, works], { file: file.replace(', pacemaker', '') });
+  await systemctl(node, 'stop', pacemaker, corosync);
+  node.trigger = 'manual';
+  await interruptRun(node);
+  await systemctl(node, 'start', corosync);
+  await systemctl(node, 'stop', corosync);
+  expect([await typeUp(node), node.startsOf(pacemaker)]).toEqual([3, []]);
+});

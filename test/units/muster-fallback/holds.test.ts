@@ -148,6 +148,17 @@ test.each<AdmittedCase>([
   expect(fallBack(node).started).toEqual(started);
 });
 
+test('a corosync that is the whole cluster is held once it has run', async () => {
+  const node = parkedNode();
+  configure(node, hold);
+  node.environment['MUSTER_CLUSTER'] = corosync;
+  await isHeldAfter(node, hold, afterCleanBoot.history);
+  node.write('/run/muster/results', `admitted ${corosync}`);
+  node.write(`${rejoinGuardFolder}/running`, 'the-crash\n');
+  node.set(corosync, stopped);
+  expect(fallBack(node).started).toEqual([]);
+});
+
 test('a warning of the loader is no part of the records', async () => {
   const node = parkedNode();
   configure(node, hold);
