@@ -62,7 +62,7 @@ export function plainService(changes: Partial<ServiceDetails> = {}): ServiceDeta
     restarts: 0,
     mainPid: 0,
     controlPid: 0,
-    hasRelativeCommand: false,
+    dependsOnRelativeCommand: false,
     lastPid: 0,
     mainExitCode: 0,
     mainExitStatus: 0,

@@ -1,5 +1,9 @@
 # Leaves out a reload that would make a start fail. src/start/gate/parking/safe-reload.ts explains why.
 
+# In seconds.
+max_mount_age=5
+command_lists=ExecCondition,ExecStartPre,ExecStart,ExecStartPost,ExecReload,ExecStop,ExecStopPost
+
 # Fails if it has not reloaded systemd.
 reload_unless_harmful() {
   [ -z "$(units_at_risk)" ] || return 1
@@ -13,8 +17,8 @@ units_at_risk() {
   those_past_limit TimeoutStopUSec "$stopping_services"
   those_waiting_for_pid_file "$starting_services"
   case $(systemd_version) in
-    239 | 24[0-4]) units_in_state mount mounting ;;
-    247 | 248) those_with_relative_command "$starting_services $stopping_services" ;;
+    239 | 24[0-4]) those_just_begun "$(units_in_state mount mounting)" ;;
+    247 | 248) running_relative_commands "$starting_services $stopping_services" ;;
   esac
 }
 
@@ -26,8 +30,27 @@ those_waiting_for_pid_file() { # SERVICES
   show_each Type,SubState,ControlPID "$1" | grep -w Type=forking | grep -w ControlPID=0 | grep -E ' SubState=start(-post)?( |$)'
 }
 
-those_with_relative_command() { # SERVICES
-  show_each ExecCondition,ExecStartPre,ExecStart,ExecStartPost,ExecReload,ExecStop,ExecStopPost "$1" | grep '={ path=[^/]'
+those_just_begun() { # MOUNTS
+  show_each StateChangeTimestampMonotonic "$1" | while read -r unit facts; do
+    read_facts "$facts"
+    read_uptime
+    if [ $((now / 100 - state_change / 1000000)) -lt "$max_mount_age" ]; then printf '%s\n' "$unit"; fi
+  done
+}
+
+# Prints those that have the prefix `-`, or a further line after them.
+running_relative_commands() { # SERVICES
+  for service in $1; do
+    running_in=
+    with_retries systemctl show --property="$command_lists" -- "$service" | while read -r line; do
+      [ "${line%%=*}" != "$running_in" ] || printf '%s\n' "$line"
+      case $line in
+        *'={ path=/'*) ;;
+        *' ignore_errors=yes '*' stop_time=[n/a] ; pid='[1-9]*) printf '%s\n' "$line" ;;
+        *' stop_time=[n/a] ; pid='[1-9]*) running_in=${line%%=*} ;;
+      esac
+    done
+  done
 }
 
 those_past_limit() { # LIMIT_PROPERTY SERVICES

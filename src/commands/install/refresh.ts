@@ -3,7 +3,6 @@ import { readLastValidConfig } from '../../config/load/last-valid-copy.ts';
 import { timedOut } from '../../lib/async.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { getErrorMessage } from '../../lib/text/phrasing.ts';
-import { reloadUnlessHarmful } from '../../start/gate/parking/safe-reload.ts';
 import type { Ports } from '../../system/ports.ts';
 import type { CommandContext } from '../shared/command-context.ts';
 import { loadCallerConfig } from '../shared/config-and-guard.ts';
@@ -36,11 +35,7 @@ export async function refreshInstalledDropIns(context: RefreshContext, ports: Po
  * prints a notice.
  */
 export async function refreshDropInsAfterRun(context: RefreshContext, ports: Ports): Promise<void> {
-  const reload = async (): Promise<void> => {
-    if (!(await reloadUnlessHarmful(ports))) throw new Error('that could fail a unit that is starting or stopping');
-  };
-  const systemd = { ...ports.systemd, reload };
-  const refreshing = refreshInstalledDropIns(context, { ...ports, systemd }).then(() => undefined, getErrorMessage);
+  const refreshing = refreshInstalledDropIns(context, ports).then(() => undefined, getErrorMessage);
   const failure = await context.within(diskAccessTimeoutMs, refreshing);
   if (failure === undefined) return;
   const reason = failure === timedOut ? `that did not end within ${formatDuration(diskAccessTimeoutMs)}` : failure;

@@ -17,6 +17,7 @@ import { formatAdviceForLog } from '../../report/text/remedy-steps.ts';
 import { renderTextReport } from '../../report/text/report.ts';
 import type { RunOutcome } from '../../start/events/run-event.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
+import { isReloadHarmful } from '../../start/gate/parking/safe-reload.ts';
 import type { RunResult } from '../../start/run/end-run.ts';
 import { isRetriedAtBoot, isSuccessfulEnding } from '../../start/run/ending.ts';
 import type { Ports } from '../../system/ports.ts';
@@ -62,11 +63,18 @@ export async function recordFinishedRun(
 
   const validSources = reloader.reloadedSources ?? file.toKeep;
   await saveReportAndFile(context, report, context.usesBootFile ? validSources : undefined);
-  if (result.outcome !== 'interrupted' && !result.lostSystemd) await refreshDropInsAfterRun(context, ports);
+  if (await mayRefreshDropIns(context, result, ports)) await refreshDropInsAfterRun(context, ports);
   if (hasSucceeded && context.usesBootFile)
     await context.within(diskAccessTimeoutMs, recordGoodStart(file.config, ports, report));
   if (!context.atBoot) await stopRetriesAfterManualFailure(result, report, ports);
   return report;
+}
+
+/** The last run has to load the stop order in any case. An earlier one leaves a harmful reload to the next. */
+async function mayRefreshDropIns({ atBoot }: RecordRunContext, result: RunResult, ports: Ports): Promise<boolean> {
+  if (result.outcome === 'interrupted' || result.lostSystemd) return false;
+  const hasNextRun = atBoot && isRetriedAtBoot(result);
+  return !hasNextRun || !(await isReloadHarmful(ports));
 }
 
 /** Records a run whose process died after its end, and returns the exit status of that run. */

@@ -26,7 +26,7 @@ export const nodeChangeMessages = {
   ),
   'drop-ins-unwritten': defineNotice(
     'muster could not bring its drop-ins up to date with the file, so the stop order may be out of date: {reason}',
-    'Each run writes the stop order and the settings of the fallback below /etc/systemd/system. That folder is full or read-only, systemd did not answer, or its reload would have harmed a unit.',
+    'Each run writes the stop order and the settings of the fallback below /etc/systemd/system. That folder is full or read-only, or systemd did not answer.',
     'Fix what the message names, then run `muster plan --fix`.',
   ),
   'usual-services': defineNotice(

@@ -155,9 +155,9 @@ const serviceFields = {
   mainPid: count('MainPID'),
   /** The process of another Exec…= line than the main one, or the parent of a forking daemon. */
   controlPid: count('ControlPID'),
-  /** True if systemd has to search for the program of an Exec…= line. */
-  hasRelativeCommand: (service: BusProperties) =>
-    commandProperties.flatMap(key => decodeCommands(service, key)).some(({ path }) => !path.startsWith('/')),
+  /** True while a command without an absolute path runs, if it has the prefix `-` or a further line follows it. */
+  dependsOnRelativeCommand: (service: BusProperties) =>
+    commandProperties.some(key => dependsOnRelativeCommand(decodeCommands(service, key))),
   /**
    * The id of the last main process, or 0 if there was none yet. It stays when the process has ended and `mainPid` is
    * 0.
@@ -328,6 +328,7 @@ interface ExecCommand {
   readonly mayFail: boolean;
   /** The time of the last start, in microseconds on the monotonic clock. */
   readonly startedAtUs: number;
+  readonly isRunning: boolean;
   /** False if the command has not ended, or if a signal has killed it. */
   readonly hasExited: boolean;
   readonly status: number;
@@ -338,14 +339,21 @@ export const exitedCode = 1;
 
 function decodeCommands(service: BusProperties, key: string): ExecCommand[] {
   const rows = (service[key] ?? []) as CommandRow[];
-  return rows.map(([path, argv, mayFail, , startMonotonic, , , , code, status]) => ({
+  return rows.map(([path, argv, mayFail, , startMonotonic, , , pid = 0, code, status]) => ({
     path,
     argv,
     mayFail,
     startedAtUs: Number(startMonotonic ?? 0),
+    isRunning: pid > 0 && code === 0,
     hasExited: code === exitedCode,
     status: Number(status),
   }));
+}
+
+function dependsOnRelativeCommand(commands: readonly ExecCommand[]): boolean {
+  const running = commands.find(({ isRunning }) => isRunning);
+  if (running === undefined || running.path.startsWith('/')) return false;
+  return running.mayFail || running !== commands.at(-1);
 }
 
 function preStartCommands(isWanted: (command: ExecCommand) => boolean): Reader<readonly (readonly string[])[]> {

@@ -25,14 +25,33 @@ interface Case {
   readonly version?: string;
   readonly type?: string;
   readonly controlPid?: number;
-  /** The program of ExecStartPre=. */
-  readonly program?: string;
+  /** The lines of ExecStartPre=, of which the one with this index runs. */
+  readonly commands?: readonly string[];
+  readonly running?: number;
 }
 
-const inState = (subState: string): Facts => ({ ...since(5), subState });
+function showCommands({ commands = [], running = 0 }: Case): string {
+  const lines = commands.map((line, index) => {
+    const program = line.replace(/^-/, '');
+    const times = `start_time=[${index <= running ? 'Sat' : 'n/a'}] ; stop_time=[${index < running ? 'Sat' : 'n/a'}]`;
+    const pid = index <= running ? 1020 : 0;
+    return `{ path=${program} ; argv[]=${program} ; ignore_errors=${line === program ? 'no' : 'yes'} ; ${times} ; pid=${pid} }`;
+  });
+  return lines.join('\nExecStartPre=');
+}
+
+function listCommandRows({ commands = [], running = 0 }: Case): unknown[] {
+  return commands.map((line, index) => {
+    const program = line.replace(/^-/, '');
+    const [pid, code] = [index <= running ? 1020 : 0, index < running ? 1 : 0];
+    return [program, [program], line !== program, 0n, 0n, 0n, 0n, pid, code, 0];
+  });
+}
+
+const inState = (subState: string): Facts => ({ ...since(2), subState });
 const forking = { type: 'forking', facts: inState('start') };
 const mounting = { unit: 'srv-data.mount', facts: inState('mounting') };
-const relative = { program: 'modprobe', facts: inState('start-pre'), version: '247.3-7+deb11u7' };
+const relative = { commands: ['modprobe', '/bin/true'], facts: inState('start-pre'), version: '247.3-7+deb11u7' };
 
 test.for<[service: string, reloads: boolean, Case]>([
   ['starts within its limit', true, { facts: since(80) }],
@@ -57,21 +76,25 @@ test.for<[service: string, reloads: boolean, Case]>([
   ['mounts on systemd 239', false, { ...mounting, version: '239 (239-82.el8)' }],
   ['mounts on systemd 244', false, { ...mounting, version: 'v244.5-1' }],
   ['mounts on systemd 245', true, { ...mounting, version: '245.4-4ubuntu3' }],
+  ['has been mounting for long', true, { ...mounting, facts: { ...since(8), subState: 'mounting' }, version: '239' }],
   ['has just mounted on systemd 239', true, { ...mounting, facts: inState('mounting-done'), version: '239' }],
-  ['has a relative command on systemd 247', false, relative],
+  ['runs a relative command on systemd 247', false, relative],
   ['stops with one', false, { ...relative, facts: since(5, 'deactivating') }],
   ['runs with one', true, { ...relative, facts: since(5, 'active') }],
   ['has one on systemd 249', true, { ...relative, version: '249.11' }],
-  ['has an absolute command on systemd 247', true, { ...relative, program: '/sbin/modprobe' }],
-])('if a unit %s, systemd reloads: %s', async ([, reloads, { facts, unit = db, ...settings }]) => {
+  ['runs an absolute command', true, { ...relative, commands: ['/sbin/modprobe', 'true'] }],
+  ['runs a relative command last', true, { ...relative, commands: ['true', 'modprobe'], running: 1 }],
+  ['ignores the failure of that command', false, { ...relative, commands: ['-modprobe'] }],
+  ['has finished its relative command', true, { ...relative, commands: ['-true', '/bin/sh', 'true'], running: 1 }],
+])('if a unit %s, systemd reloads: %s', async ([, reloads, settings]) => {
+  const { facts, unit = db, type = 'simple', controlPid = 0 } = settings;
   const { start = '1min 30s', stop = '1min 30s', version = '257.9' } = settings;
-  const { type = 'simple', controlPid = 0, program = '/bin/true' } = settings;
   const units: Units = { [pacemaker]: { activeState: 'active' }, [guests]: { refuseManualStart: true }, [unit]: facts };
   const node = parkedNode(`${guests} follows`);
   showUnits(node, units);
   node.set('manager', { Version: version });
   node.set(unit, { TimeoutStartUSec: start, TimeoutStopUSec: stop, Type: type, ControlPID: controlPid });
-  node.set(unit, { ExecStartPre: `{ path=${program} ; argv[]=${program} drbd ; ignore_errors=no }` });
+  node.set(unit, { ExecStartPre: showCommands(settings) });
   node.beforeQueryOf(guests, () => node.write('/proc/uptime', `${now / 1000}.08 0.00\n`));
   const { orders } = node.run('unpark');
   expect(orders.includes('daemon-reload'), 'the fallback').toBe(reloads);
@@ -83,7 +106,7 @@ test.for<[service: string, reloads: boolean, Case]>([
     TimeoutStopUSec: limits[stop] * 1000,
     Type: type,
     ControlPID: controlPid,
-    ExecStartPre: [[program, [program, 'drbd'], false]],
+    ExecStartPre: listCommandRows(settings),
   };
   const details: UnitDetails = {
     ...decodeUnitDetails(unit, {}, unit.endsWith('.service') ? service : undefined),

@@ -221,8 +221,7 @@ export class VirtualUnitInstance {
       return;
     }
 
-    const ofService = type === 'simple' ? 'start-pre' : 'start';
-    this.enter('activating', name.endsWith('.mount') ? 'mounting' : ofService);
+    this.enter('activating', type === 'simple' ? 'start-pre' : 'start');
     const limit = this.#startTimeout();
     if (ends === 'never' || takes > limit) this.plan(limit, () => this.fail({ signal: 15 }, 'timeout'));
     else this.plan(takes, () => (ends === 'active' ? this.started(start) : this.fail(ends)));

@@ -105,7 +105,7 @@ export class LateStartPreparer {
     if (hasNewOrder || hasNewCondition || hasNewWant) await this.#reload();
   }
 
-  /** Call this when the drop-ins begin to matter: before parking, and before a late start. */
+  /** A refused reload is repeated only when the drop-ins begin to matter: before parking, and before a late start. */
   async repeatMissedReload(): Promise<void> {
     if (this.#missedReload === undefined) return;
     await this.#reload();

@@ -18,14 +18,20 @@ type ReloadPorts = Pick<Ports, 'clock' | 'systemd'>;
 
 /** An older systemd marks a mount as failed if it completes during a reload. */
 const minVersionForMounts = 245;
-/** These forget a running command that has no absolute path, and skip the lines after it. */
+/** A mount that has taken this long may hang for the whole boot, and is unlikely to complete just then. */
+const maxMountAgeMs: Milliseconds = 5000;
+/** These forget a running command that has no absolute path. */
 const versionsThatLoseCommands = [247, 248];
 
 /** Returns false if muster has left the reload out. Throws like `systemd.reload`. */
 export async function reloadUnlessHarmful(ports: ReloadPorts): Promise<boolean> {
-  if (await isAnyUnitAtRisk(ports).catch(isSystemdSilent)) return false;
+  if (await isReloadHarmful(ports)) return false;
   await ports.systemd.reload();
   return true;
+}
+
+export function isReloadHarmful(ports: ReloadPorts): Promise<boolean> {
+  return isAnyUnitAtRisk(ports).catch(isSystemdSilent);
 }
 
 async function isAnyUnitAtRisk({ clock, systemd }: ReloadPorts): Promise<boolean> {
@@ -40,10 +46,14 @@ async function isAnyUnitAtRisk({ clock, systemd }: ReloadPorts): Promise<boolean
 
 function isAtRisk(unit: UnitDetails, version: number, now: Milliseconds): boolean {
   const { service } = unit;
-  if (service === undefined) return unit.subState === 'mounting' && version < minVersionForMounts;
+  if (service === undefined) return version < minVersionForMounts && hasBegunToMount(unit, now);
   if (isAutoRestartPending(unit)) return false;
-  if (service.hasRelativeCommand && versionsThatLoseCommands.includes(version)) return true;
+  if (service.dependsOnRelativeCommand && versionsThatLoseCommands.includes(version)) return true;
   return isPastItsLimit(unit, service, now) || waitsForPidFile(unit, service);
+}
+
+function hasBegunToMount({ subState, stateChangeAt }: UnitDetails, now: Milliseconds): boolean {
+  return subState === 'mounting' && now - stateChangeAt < maxMountAgeMs;
 }
 
 /** Such a service lives on extra time (EXTEND_TIMEOUT_USEC=), as a database does during its recovery. */

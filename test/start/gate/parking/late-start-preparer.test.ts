@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { unparkUnit } from '../../../../src/system/muster-units.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
-import { failsAtFirst, lateBy, multiUser, startsOfAll, waitsForData, type BootOptions } from '../support/boot.ts';
+import { plainService } from '../../../support/unit-details.ts';
+import { failsAtFirst, lateBy, multiUser, startsOfAll, sync, waitsForData, type BootOptions } from '../support/boot.ts';
 
 const needsReload: BootOptions = {
   units: [{ name: 'route.service', type: 'oneshot', before: [corosync] }],
@@ -35,20 +36,22 @@ test.each([
 test.each([
   { takes: 20_000, time: 20_000 },
   { takes: 130_000, time: 132_000 },
-])('a mount of $takes ms on systemd 239 postpones the reload to $time', async ({ takes, time }) => {
-  const mount = { name: 'srv-media.mount', timeoutStart: Infinity, starts: [{ takes }] };
-  const node = await lateBy(200_000, { ...needsReload, units: [...(needsReload.units ?? []), mount] });
+])('a service that lives on extra time for $takes ms postpones the reload to $time', async ({ takes, time }) => {
+  const database = { ...sync, starts: [{ takes }] };
+  const node = await lateBy(200_000, { ...needsReload, units: [...(needsReload.units ?? []), database] });
   const { systemd } = node.world;
   const { clock } = node.ports;
   const beganAt = clock.now();
   const reload = systemd.reload.bind(systemd);
   const times = new Set<number>();
-  systemd.version = () => Promise.resolve('239');
+  const details = systemd.details.bind(systemd);
+  systemd.details = async unit =>
+    unit === sync.name ? { ...(await details(unit)), service: plainService({ timeoutStartMs: 1000 }) } : details(unit);
   systemd.reload = () => {
     times.add(clock.now() - beganAt);
     return reload();
   };
-  systemd.administrator.start(mount.name);
+  systemd.administrator.start(sync.name);
 
   await node.run('up');
   expect([[...times], startsOfAll(node, [multiUser, pacemaker])]).toEqual([[time], [[90_000], [200_300]]]);
