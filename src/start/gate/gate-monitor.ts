@@ -336,7 +336,7 @@ export class GateMonitor {
       return;
     await this.#waitingUnits.load();
     await this.prepareLateStart();
-    if (this.#gatedJobs.lateStart.hasLeftOutReload)
+    if (this.#gatedJobs.lateStart.hasPostponedReload)
       this.#checkParkedAt = Math.min(this.#checkParkedAt, this.#context.ports.clock.now() + reloadRetryMs);
     await this.#parkedStarter.startDueUnits();
   }

@@ -3,8 +3,8 @@ import { pacemaker } from '../../../src/cluster/unit-names.ts';
 import { heartbeatPath } from '../../../src/system/heartbeat-file.ts';
 import { musterServiceUnit, stopOrderUnit } from '../../../src/system/muster-units.ts';
 import { failsAtFirst, lateBy, sync, waitsForData } from '../../start/gate/support/boot.ts';
+import { startOnExtraTime } from '../../start/gate/support/extra-time.ts';
 import { formatLoggedStarts } from '../../start/gate/support/logged-starts.ts';
-import { plainService } from '../../support/unit-details.ts';
 import { bootId, node, type NodeOptions } from '../support/node.ts';
 
 async function toldAtBoot(options: NodeOptions) {
@@ -71,12 +71,9 @@ test('a run that times out leaves a harmful reload to the last run', async () =>
     units: [{ ...sync, starts: [{ ends: 'never' }] }],
   });
   const { systemd } = node.world;
-  const details = systemd.details.bind(systemd);
-  systemd.details = async unit =>
-    unit === sync.name ? { ...(await details(unit)), service: plainService({ timeoutStartMs: 1000 }) } : details(unit);
   const reload = vi.spyOn(systemd, 'reload');
   node.stores.put(`/etc/systemd/system/pacemaker.service.wants/${stopOrderUnit}`, '');
-  systemd.administrator.start(sync.name);
+  startOnExtraTime(node, sync);
 
   expect([(await node.run('up')).code, reload.mock.calls.length > 0]).toEqual([124, false]);
   expect([(await node.run('up')).code, reload.mock.calls.length > 0]).toEqual([0, true]);

@@ -34,7 +34,7 @@ export class LateStartPreparer {
   readonly #waiting: WaitingUnitTracker;
   #isPrepared = false;
   #watchesForStops = false;
-  #missedReload: 'refused' | 'left-out' | undefined;
+  #missedReload: 'refused' | 'postponed' | undefined;
   /** The file whose units the fallback knows. A reload replaces the one of the run. */
   #recordedConfig: Config | undefined;
 
@@ -44,8 +44,8 @@ export class LateStartPreparer {
   }
 
   /** True while a reload would harm a unit. Each `prepare` then asks again. */
-  get hasLeftOutReload(): boolean {
-    return this.#missedReload === 'left-out';
+  get hasPostponedReload(): boolean {
+    return this.#missedReload === 'postponed';
   }
 
   /** Does all steps once, as soon as a unit waits. If the cluster `isStarting` already, only the oneshots still matter. */
@@ -53,7 +53,7 @@ export class LateStartPreparer {
     const { config, ports } = this.#context;
     if (config !== this.#recordedConfig) await recordUnitIdsOfFile(this.#context);
     this.#recordedConfig = config;
-    if (isStarting || this.hasLeftOutReload) await this.repeatMissedReload();
+    if (isStarting || this.hasPostponedReload) await this.repeatMissedReload();
     if (this.#isPrepared || this.#waiting.all.every(({ role }) => role === 'beyond')) return;
 
     await this.#waiting.recordStops();
@@ -69,7 +69,7 @@ export class LateStartPreparer {
 
   /** The rest of `prepare` comes later, because it judges mounts and triggers that are still on their way. */
   async watchForStopsOnce(): Promise<void> {
-    if (this.hasLeftOutReload) await this.repeatMissedReload();
+    if (this.hasPostponedReload) await this.repeatMissedReload();
     if (this.#watchesForStops) return;
     await this.#watchForStops();
     this.#watchesForStops = true;
@@ -109,7 +109,7 @@ export class LateStartPreparer {
   async repeatMissedReload(): Promise<void> {
     if (this.#missedReload === undefined) return;
     await this.#reload();
-    if (!this.hasLeftOutReload) await this.#waiting.recordStoppedBoundUnits();
+    if (!this.hasPostponedReload) await this.#waiting.recordStoppedBoundUnits();
   }
 
   async #prepareWait(): Promise<void> {
@@ -176,11 +176,12 @@ export class LateStartPreparer {
   async #reload(): Promise<void> {
     try {
       const hasReloaded = await reloadUnlessHarmful(this.#context.ports);
-      this.#missedReload = hasReloaded ? undefined : 'left-out';
+      this.#missedReload = hasReloaded ? undefined : 'postponed';
     } catch (error) {
       logError(error);
+      // An unanswered reload may still be under way, so the polls must not ask for another one.
       const isRefused = error instanceof SystemdError && !error.isTransient;
-      if (isRefused || this.hasLeftOutReload) this.#missedReload = 'refused';
+      if (isRefused || this.hasPostponedReload) this.#missedReload = 'refused';
     }
   }
 }

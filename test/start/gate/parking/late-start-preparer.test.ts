@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
 import { unparkUnit } from '../../../../src/system/muster-units.ts';
 import { SystemdError } from '../../../../src/system/systemd/systemd.ts';
-import { plainService } from '../../../support/unit-details.ts';
 import { failsAtFirst, lateBy, multiUser, startsOfAll, sync, waitsForData, type BootOptions } from '../support/boot.ts';
+import { startOnExtraTime } from '../support/extra-time.ts';
 
 const needsReload: BootOptions = {
   units: [{ name: 'route.service', type: 'oneshot', before: [corosync] }],
@@ -44,14 +44,11 @@ test.each([
   const beganAt = clock.now();
   const reload = systemd.reload.bind(systemd);
   const times = new Set<number>();
-  const details = systemd.details.bind(systemd);
-  systemd.details = async unit =>
-    unit === sync.name ? { ...(await details(unit)), service: plainService({ timeoutStartMs: 1000 }) } : details(unit);
   systemd.reload = () => {
     times.add(clock.now() - beganAt);
     return reload();
   };
-  systemd.administrator.start(sync.name);
+  startOnExtraTime(node, sync);
 
   await node.run('up');
   expect([[...times], startsOfAll(node, [multiUser, pacemaker])]).toEqual([[time], [[90_000], [200_300]]]);

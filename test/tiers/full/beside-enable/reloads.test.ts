@@ -16,7 +16,7 @@ import { afterCluster, until } from '../../lab/support/beside-enable/waiting-uni
 
 const untilRecovered = until('test -e /run/recovered');
 const recover = ['touch /run/recovered', until('[ -z "$(systemctl show -P Job db)" ]')] as const;
-const bootAndPark = [
+const parkDuringStart = [
   'rm -f /srv/san',
   boot,
   withMuster(until('test -e /run/muster/unpark && [ -z "$(systemctl show -P Job pacemaker)" ]')),
@@ -41,10 +41,10 @@ function withDatabase(title: string, settings: readonly string[], ...furtherChec
       'guests.service': afterCluster('RefuseManualStart=yes'),
     },
     events: [
-      { title: 'it outlasts parking', steps: [...bootAndPark, ...recover, sanReturns], wanted: 'up', checks },
+      { title: 'it outlasts parking', steps: [...parkDuringStart, ...recover, sanReturns], wanted: 'up', checks },
       {
         title: 'it outlasts the late start too',
-        steps: [...bootAndPark, ...startCluster, ...recover],
+        steps: [...parkDuringStart, ...startCluster, ...recover],
         wanted: 'up',
         checks,
       },
