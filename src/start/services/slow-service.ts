@@ -1,8 +1,7 @@
 /**
  * A required service between the daemons may start or restart for longer than corosync may vote alone. An enabled node
- * would come up, so the boot does not give up. The run stops corosync, and the next one waits for the service first.
+ * would come up, so the boot does not give up. The run stops corosync once, and the next one waits for the service first.
  */
-import { corosync } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
 import { isAutoRestartPending } from '../../system/systemd/systemd.ts';
@@ -10,6 +9,7 @@ import { isBootRun, type RunContext } from '../context/run-context.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { isStartUnderWay } from './jobless-oneshot.ts';
 import { comesBetweenDaemons } from './queued-job-order.ts';
+import { hasSecondCorosync } from './start-limit.ts';
 
 /** Call this when the time for a start is over. Returns true if the next run goes on waiting for it. */
 export function leaveStartToNextRun(context: RunContext, service: Service): boolean {
@@ -17,8 +17,7 @@ export function leaveStartToNextRun(context: RunContext, service: Service): bool
   const { unit, startTimeout } = service;
   if (!isBootRun(context) || isBootWithRunningDaemons(context)) return false;
   if (!blocksNextServices(service) || startTimeout !== undefined || !comesBetweenDaemons(unit, config)) return false;
-  // The stop of corosync may be what fails this service, and corosync must not come and go for ever.
-  if (progress.earlierRuns.have('slow', unit) && progress.requested.has(corosync)) return false;
+  if (hasSecondCorosync(context, unit)) return false;
 
   progress.earlierRuns.record('slow', unit);
   return true;

@@ -52,13 +52,21 @@ export function mayExceedStartLimit(context: RunContext, { service, isHeld }: Li
   if (isHeld || !isOfBoot(context) || !required || startTimeout !== undefined) return false;
   if (clusterDaemonUnits.includes(unit)) return true;
   if (evenIfHeld || isBootWithRunningDaemons(context)) return false;
-  if (comesBeforeDaemons(unit, config)) return true;
+  if (comesBeforeDaemons(unit, config) || hasSecondCorosync(context, unit)) return true;
   // systemd refuses to stop corosync under the start job of such a service, so giving up would leave corosync alone.
   const { requires = [], bindsTo = [] } = progress.unitFacts.get(unit) ?? {};
   if (comesBetweenDaemons(unit, config) && [...requires, ...bindsTo].includes(corosync)) return true;
   // corosync must not vote alone for ever because of a service that pacemaker would not wait for on an enabled node.
   const manager = progress.unitFacts.get(getResourceManagerUnit(config));
   return manager?.after.includes(getServiceId(context, unit)) === true;
+}
+
+/**
+ * True if an earlier run has stopped corosync because this service was slow, and this run has started it again. That
+ * stop may be what has failed the service, so corosync stays this time.
+ */
+export function hasSecondCorosync({ progress }: RunContext, unit: string): boolean {
+  return progress.earlierRuns.have('slow', unit) && progress.requested.has(corosync);
 }
 
 function isOfBoot(context: RunContext): boolean {

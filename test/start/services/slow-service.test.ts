@@ -45,17 +45,25 @@ test('a service that fails while corosync is down gets new attempts', async () =
   expect(await runRepeatedly(node)).toEqual([124, 0]);
 });
 
-test('corosync does not come and go if the next start is slow too', async () => {
-  const node = await bootWith({ starts: [{ takes: 400_000, ends: { exitStatus: 1 } }] });
-  expect(await runRepeatedly(node)).toEqual([124, 1]);
+const fails: StartScript = { takes: 10, ends: { exitStatus: 1 } };
+const failsSlowly: StartScript = { ...fails, takes: 400_000 };
+
+test('the second corosync stays until a start that is slow again has succeeded', async () => {
+  const node = await bootWith({ starts: [failsSlowly, { takes: 4_000_000 }] });
+  expect([await runRepeatedly(node), node.startsOf(corosync).length]).toEqual([[124, 0], 2]);
+  expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
 });
 
-const fails: StartScript = { takes: 10, ends: { exitStatus: 1 } };
+test('it stops once such a service has failed all its attempts', async () => {
+  const node = await bootWith({ starts: [failsSlowly] });
+  expect([await runRepeatedly(node), node.startsOf(corosync).length, countRequests(node)]).toEqual([[124, 1], 2, 4]);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
+});
 
 test("muster's own run of a slow oneshot is no stop for the next attempt of the stack", async () => {
   const node = await boot({
     file: 'version: 1\nservices: [corosync, sync, pacemaker]\nstack: { attempts: 2 }',
-    enabled: [{ ...sync, remainAfterExit: false, starts: [{ ...fails, takes: 400_000 }, { takes: 100 }] }],
+    enabled: [{ ...sync, remainAfterExit: false, starts: [failsSlowly, { takes: 100 }] }],
     gated: [sync.name],
     daemons: { pacemaker: { starts: [fails, fails, fails, {}] } },
   });
@@ -77,10 +85,32 @@ test.for([true, false])('it also does if the service requires corosync (stopLone
   expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
 });
 
-test('such a service is given up if it also keeps failing with the second corosync', async () => {
-  const node = await bootWith({ ...restarting, ...ofCorosync, starts: [fails] });
-  expect([await runRepeatedly(node), node.startsOf(corosync).length]).toEqual([[124, 1], 2]);
-  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
+const restartsForAnHour = { ...restarting, ...ofCorosync, starts: [...Array.from({ length: 180 }, () => fails), {}] };
+
+test('the second corosync stays for as long as Restart= keeps trying', async () => {
+  const node = await bootWith(restartsForAnHour);
+  expect([await runRepeatedly(node), node.startsOf(corosync).length]).toEqual([[124, 0], 2]);
+  expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
+});
+
+const slowTwice: [string, Partial<VirtualUnit>][] = [
+  ['starts', { starts: [failsSlowly, { ends: 'never' }] }],
+  ['restarts', restartsForAnHour],
+];
+
+test.for(slowTwice)('a stop of the cluster ends that wait while the service %s', async ([, changes]) => {
+  const node = await bootWith(changes);
+  node.systemctl(3_000_000, 'stop', pacemaker, corosync);
+  expect([await runRepeatedly(node), node.world.systemd.activeUnits([corosync, pacemaker])]).toEqual([[124, 3], []]);
+});
+
+test.for(slowTwice)('a start of pacemaker ends that wait while the service %s', async ([, changes]) => {
+  const node = await bootWith(changes);
+  node.systemctl(3_000_000, 'start', pacemaker);
+  expect([await runRepeatedly(node), activeUnits(node)]).toEqual([
+    [124, 1],
+    [corosync, pacemaker, follows.name],
+  ]);
 });
 
 test('a startTimeout still fails the boot', async () => {

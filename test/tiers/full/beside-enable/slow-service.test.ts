@@ -172,7 +172,22 @@ const losesDependency: Life = {
 const secondCorosyncRuns = withMuster(until('[ "$(journalctl -b -u corosync | grep -c "Started ")" -ge 2 ]'));
 const oneshotLines = 'Type=oneshot\nRemainAfterExit=yes\n';
 
-const asksForTime = `until test -e /run/repaired; do systemd-notify EXTEND_TIMEOUT_USEC=60000000; sleep 0.5; done`;
+const askForTime = 'systemd-notify EXTEND_TIMEOUT_USEC=60000000; sleep 0.5';
+
+/** muster gives this service 15 s, but systemd lets it go on. */
+function slowLogin(script: string): string {
+  return `[Unit]
+After=corosync.service
+[Service]
+Type=oneshot
+NotifyAccess=all
+TimeoutStartSec=5s
+ExecStart=/bin/sh -c '${script}'
+[Install]
+WantedBy=multi-user.target
+`;
+}
+
 const corosyncHasLeft: readonly Step[] = [
   ...loginHangs,
   withMuster(until('grep -qs "login.service/start" /run/muster/state.json')),
@@ -189,16 +204,7 @@ const outlastsCorosync: Life = {
     'route.service': runsOnlyOnce,
     'address.service':
       '[Service]\nType=oneshot\nExecStart=/bin/mkdir /run/address\n[Install]\nWantedBy=multi-user.target\n',
-    'login.service': `[Unit]
-After=corosync.service
-[Service]
-Type=oneshot
-NotifyAccess=all
-TimeoutStartSec=5s
-ExecStart=/bin/sh -c '${asksForTime}'
-[Install]
-WantedBy=multi-user.target
-`,
+    'login.service': slowLogin(`until test -e /run/repaired; do ${askForTime}; done`),
     'app.service': afterCluster(),
   },
   events: [
@@ -272,8 +278,23 @@ const isGuarded: Life = {
   ],
 };
 
+const needsCorosync: Life = {
+  ...onDummies,
+  title: 'a slow service fails without corosync',
+  config: 'version: 1\nservices: [corosync, login, pacemaker]\n',
+  site: {
+    'login.service': slowLogin(
+      `for step in $$(seq 50); do systemctl -q is-active corosync || exit; ${askForTime}; done; touch /run/logged-in`,
+    ),
+  },
+  events: [
+    { title: 'the second corosync stays for it', steps: [boot, until('test -e /run/logged-in')], ...startsLater },
+  ],
+};
+
 compareBesideEnable([
   outlastsCorosync,
+  needsCorosync,
   isGuarded,
   hanging,
   failing,
