@@ -53,7 +53,8 @@ export async function endRun(activeRun: ActiveRun, startEnding: RunEnding): Prom
  * After an unsuccessful run, stops a corosync that runs without pacemaker, and starts pcsd. The diagnosis of the
  * failure runs in parallel.
  */
-async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEnding): Promise<RunEnding> {
+async function cleanUp(activeRun: ActiveRun, ending: RunEnding): Promise<RunEnding> {
+  const { context, diagnostics, queue } = activeRun;
   const { outcome, reason, step } = ending;
   if (outcome === 'held' && !context.dryRun)
     context.emit({ type: 'run-held', reason, advice: composeAdvice(context, ending), ...(step && { step }) });
@@ -62,7 +63,7 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
   // The next run continues a start that has lost systemd.
   const isCutOff = ending.lostSystemd === true && willSystemdRestartMuster(context, ending);
   if (isCutOff) await writeStopNote('cut-off', context.identity.pid, context.ports.files);
-  else await stopCorosyncUnlessHandedOver(context, ending).catch(ignoreStopOrLostBus);
+  else await stopCorosyncUnlessHandedOver(activeRun, ending).catch(ignoreStopOrLostBus);
   if (outcome === 'interrupted') return describeInterruption(context);
 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
@@ -83,12 +84,13 @@ async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: RunEn
   };
 }
 
-async function stopCorosyncUnlessHandedOver(context: RunContext, ending: RunEnding): Promise<void> {
+async function stopCorosyncUnlessHandedOver(activeRun: ActiveRun, ending: RunEnding): Promise<void> {
+  const { context } = activeRun;
   const { outcome, keepsCorosync, lostSystemd } = ending;
   if (keepsCorosync || (outcome === 'interrupted' && (await isRestartQueued(context)))) return;
   // The fallback starts the parked daemons if muster cannot go on, but it would take a stop for somebody's request.
   if (lostSystemd && isBootRun(context) && (await readParkedDaemons(context.ports)).length > 0) return;
-  await stopLoneCorosync(context, ending);
+  await stopLoneCorosync(activeRun, ending);
 }
 
 function reportSkippedServices(context: RunContext, ending: RunEnding): void {

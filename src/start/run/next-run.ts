@@ -16,15 +16,16 @@ export function leavesCorosyncToNextRun(context: RunContext, ending: RunEnding):
 
 /** Call this while the attempt still watches for stops, because only that watcher can tell muster's own from another. */
 export async function prepareNextRun(
-  { context, diagnostics }: ActiveRun,
+  activeRun: ActiveRun,
   ending: RunEnding,
   stopRequests: StopRequestWatcher,
 ): Promise<RunEnding> {
+  const { context, diagnostics } = activeRun;
   const held = (await stopRequests.findStopOfRunningDaemon()) ?? (await stopRequests.checkForHoldUnlessOverruled());
   if (held) return held;
 
   void diagnostics.diagnose(ending);
-  await stopLoneCorosync(context, ending, unit => stopRequests.requestOwnStop(unit));
+  await stopLoneCorosync(activeRun, ending, unit => stopRequests.requestOwnStop(unit));
   const heldMeanwhile = await stopRequests.checkForHoldUnlessOverruled();
   if (heldMeanwhile) return heldMeanwhile;
 

@@ -110,7 +110,7 @@ async function retryWhileStackFails(activeRun: ActiveRun, steps: AttemptSteps): 
 
     const willRetry = !isLast;
     const result = await queue.rollback.perform({
-      stopStack: request => rollBackStartedStack(context, stack, request, { willRetry }),
+      stopUnits: request => rollBackStartedStack(context, stack, request, { willRetry }),
       requestStop: unit => stopRequests.requestOwnStop(unit),
       willRetry,
     });

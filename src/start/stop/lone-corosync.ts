@@ -12,11 +12,13 @@ import {
   type Systemd,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { notQuorateExitCode, runQuorumTool } from '../daemons/corosync.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
 import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
+import type { ActiveRun } from '../run/begin-run.ts';
 import type { RunEnding } from '../run/ending.ts';
 import {
   describeLeftoverProcesses,
@@ -35,7 +37,7 @@ type EndOfRun = Pick<RunEnding, 'outcome' | 'isHeldByOtherUnit'>;
  * a shutdown.
  */
 export async function stopLoneCorosync(
-  context: RunContext,
+  { context, queue }: Pick<ActiveRun, 'context' | 'queue'>,
   ending: EndOfRun,
   requestOwnStop: Systemd['stop'] = unit => context.ports.systemd.stop(unit),
 ): Promise<void> {
@@ -50,7 +52,8 @@ export async function stopLoneCorosync(
   if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
   const leftAlone = await findReasonToLeaveCorosync(context, [corosyncState, pacemakerState], ending);
-  const reason = leftAlone ?? (await stopCorosync(context, corosyncState, ending.outcome, requestOwnStop));
+  const stopUnits = (request: Systemd['stop']) => stopCorosync(context, corosyncState, ending.outcome, request);
+  const reason = leftAlone ?? (await queue.rollback.stopAndPark({ stopUnits, requestStop: requestOwnStop }));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
@@ -98,11 +101,11 @@ async function describeNeedForVote(context: RunContext): Promise<string | undefi
 
 /** Such units run on an enabled node, and would stop with corosync. */
 async function describeUsersOfCorosync({ config, ports }: RunContext): Promise<string | undefined> {
-  const { requiredBy, boundBy } = await ports.systemd.unit(corosync);
-  const ofCluster = [...listServiceUnits(config), ...clusterDaemonUnits, ...sbdUnits, qdevice];
-  const others = [...new Set([...requiredBy, ...boundBy])].filter(
-    unit => isSiteUnit(unit) && !ofCluster.includes(unit),
+  const reached = await findReachableUnits([corosync], createCachedUnitReader(ports.systemd), facts =>
+    isUpOrStarting(facts) ? [...facts.requiredBy, ...facts.boundBy] : [],
   );
+  const ofCluster = [...listServiceUnits(config), ...clusterDaemonUnits, ...sbdUnits, qdevice];
+  const others = [...reached].filter(unit => isSiteUnit(unit) && !ofCluster.includes(unit));
   const users = (await ports.systemd.list(others)).filter(isUpOrStarting).map(({ name }) => name);
   return users.length > 0 ? `it is required by ${formatShortList(users)}` : undefined;
 }

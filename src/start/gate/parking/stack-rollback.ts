@@ -1,5 +1,5 @@
 /**
- * The units that go down with muster's own stop of the stack wait for its next start. muster records that stop
+ * The units that go down with muster's own stop of a daemon wait for the next start. muster records that stop
  * beforehand, because it may take minutes, and a kill or a restart of muster may leave the rest to the next run.
  */
 import { getResourceManagerUnit } from '../../../cluster/unit-names.ts';
@@ -24,10 +24,13 @@ import { mergeParkedLists, readRollbackList, writeRollbackList, type ParkedUnit 
 import { findUnitsStillStopping, startParkedUnits, waitForStopJobs } from './pending-starts.ts';
 import type { WaitingUnitTracker } from './waiting-units.ts';
 
-interface StackStop {
+interface OwnStop<Result> {
   /** Stops the units in turn, each through `request`. */
-  readonly stopStack: (request: Systemd['stop']) => Promise<RollbackResult>;
+  readonly stopUnits: (request: Systemd['stop']) => Promise<Result>;
   readonly requestStop: Systemd['stop'];
+}
+
+interface StackStop extends OwnStop<RollbackResult> {
   readonly willRetry: boolean;
 }
 
@@ -49,19 +52,27 @@ export class StackRollback {
     this.#lateStart = lateStart;
   }
 
-  async perform({ stopStack, requestStop, willRetry }: StackStop): Promise<RollbackResult> {
-    if (this.#waitingUnits.all.length === 0) return stopStack(requestStop);
+  async perform({ willRetry, ...ownStop }: StackStop): Promise<RollbackResult> {
     const context = this.#context;
     // The fallback or a later run may have to make the retry.
     if (willRetry && isBootRun(context)) {
       const isListed = await this.#monitor.serialize(() => this.#waitingUnits.parkStack()).catch(logError);
       if (isListed) await resumeFallback(context).catch(logError);
     }
+    return this.stopAndPark(ownStop, { includesCrash: true });
+  }
 
+  /** With `includesCrash`, this also parks the units that have gone down when pacemaker crashed. */
+  async stopAndPark<Result>(
+    { stopUnits, requestStop }: OwnStop<Result>,
+    { includesCrash = false } = {},
+  ): Promise<Result> {
+    if (this.#waitingUnits.all.length === 0) return stopUnits(requestStop);
+    const context = this.#context;
     const requested: string[] = [];
     let recorded: ParkedUnit[] = [];
-    const result = await stopStack(async unit => {
-      const entries = await this.#listUnitsGoingDown(unit, { isFirstStop: requested.length === 0 });
+    const result = await stopUnits(async unit => {
+      const entries = await this.#listUnitsGoingDown(unit, includesCrash && requested.length === 0);
       requested.push(getServiceId(context, unit));
       recorded = mergeParkedLists(recorded, entries);
       await writeRollbackList(recorded, context.ports).catch(logError);
@@ -105,9 +116,9 @@ export class StackRollback {
   }
 
   /** If systemd does not answer, this returns all waiting units that need the cluster, so that none stays down. */
-  async #listUnitsGoingDown(unit: string, { isFirstStop }: { readonly isFirstStop: boolean }): Promise<ParkedUnit[]> {
+  async #listUnitsGoingDown(unit: string, includesCrash: boolean): Promise<ParkedUnit[]> {
     try {
-      const lost = isFirstStop ? await this.#findUnitsLostAtCrash() : [];
+      const lost = includesCrash ? await this.#findUnitsLostAtCrash() : [];
       const reached = [...lost, ...(await this.#readUnitsStoppedWith(unit)).filter(isUpOrStarting)];
       this.#noteServices(reached);
       return reached.flatMap(facts => this.#toListEntry(facts) ?? []);

@@ -210,10 +210,10 @@ export class WaitingUnitTracker {
    */
   async parkUnitsStoppedWithStack(reached: readonly ParkedUnit[], requested: readonly string[]): Promise<void> {
     const { systemd } = this.#ports;
-    const dispensable = reached.filter(entry => !isIndispensable(entry));
-    const states = await systemd.list(dispensable.map(({ unit }) => unit));
+    const others = reached.filter(({ unit }) => !clusterDaemonUnits.includes(unit));
+    const states = await systemd.list(others.map(({ unit }) => unit));
     const running = states.filter(isUpOrStarting).map(({ name }) => name);
-    const stopped = dispensable.filter(({ unit }) => !running.includes(unit));
+    const stopped = others.filter(({ unit }) => !running.includes(unit));
     for (const { unit } of stopped.filter(({ isWatched }) => isWatched)) {
       if (requested.includes(unit)) await startStopMarker(unit, systemd);
       else await restoreStopMarker(unit, systemd);

@@ -1,5 +1,6 @@
 /** Whether a corosync is stopped that this run has started, by what became of its pacemaker. */
 import { expect, test } from 'vitest';
+import { BootJobQueue } from '../../../../src/start/gate/boot-job-queue.ts';
 import { stopLoneCorosync } from '../../../../src/start/stop/lone-corosync.ts';
 import type { Systemd, UnitState } from '../../../../src/system/systemd/systemd.ts';
 import { createVirtualClock } from '../../../harnesses/simulation/clock.ts';
@@ -27,7 +28,7 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
   const context = contextOf({ clock, systemd });
   context.progress.requested.add('corosync.service');
   for (const unit of ready) context.progress.ready.add(unit);
-  await clock.run(stopLoneCorosync(context, { outcome: 'failed' }));
+  await clock.run(stopLoneCorosync({ context, queue: new BootJobQueue(context) }, { outcome: 'failed' }));
   return stopped;
 }
 

@@ -20,6 +20,16 @@ test('corosync stays for a running unit that requires it', async () => {
   expect(await runAndReadActive(node)).toEqual([1, [corosync], expect.stringContaining('required by dlm.service')]);
 });
 
+test('it also stays for a unit that requires it through a listed service', async () => {
+  const dlm = { name: 'dlm.service', requires: [corosync], after: [corosync], before: [pacemaker] };
+  const node = await bootWithFailingPacemaker({
+    file: 'version: 1\nservices: [corosync, dlm, pacemaker]',
+    enabled: [dlm, { name: 'lvmlockd.service', requires: [dlm.name], after: [dlm.name] }],
+    gated: [dlm.name],
+  });
+  expect(await runAndReadActive(node)).toEqual([1, [corosync], expect.stringContaining('required by lvmlockd')]);
+});
+
 test.each([
   ['stays if the other node needs its vote', 2, [corosync]],
   ['is stopped if the other node keeps quorum', 1, []],
