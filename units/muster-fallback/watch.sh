@@ -231,8 +231,16 @@ has_muster_given_up() {
   case $(property muster.service ExecMainStatus) in 1 | 4) ;; *) return 1 ;; esac
 }
 
+# An isolate queues the jobs of the boot again. But muster.service gets none if it is still active from an earlier run.
+lacks_run() {
+  [ "$active" = active ] && has_job "$gate" && cluster_is has_job || return 1
+  gate_started_at=$(property "$gate" InactiveExitTimestampMonotonic)
+  [ "$(property muster.service ActiveEnterTimestampMonotonic)" -lt "${gate_started_at:-0}" ] && ! was_stop_requested
+}
+
 end_watch() {
   if is_gate_ending || is_takeover_under_way; then return 0; fi
+  if lacks_run && with_retries systemctl restart --no-block muster.service; then return 0; fi
   # Between two invocations, no process of muster learns of a request to stop.
   if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
   # This comes before the question, because somebody may start the cluster right after the answer.

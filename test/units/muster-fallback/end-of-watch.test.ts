@@ -4,6 +4,7 @@ import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import {
   fallbackReasonPath,
   gateUnit,
+  musterServiceUnit,
   musterWaitingTarget,
   startRequestedTarget,
   unparkUnit,
@@ -216,5 +217,34 @@ describe('with the cluster', () => {
     node.set(musterWaitingTarget, inactive);
     node.set(pacemaker, { ActiveState: 'activating', ...queued });
     expect(node.run('watch').started).toEqual(['agent.service', 'app.service']);
+  });
+});
+
+describe('if an isolate has shut the gate after a successful run', () => {
+  const restart = `restart --no-block ${musterServiceUnit}`;
+
+  function isolatedNode(): Machine {
+    const node = waitingNode();
+    musterEnds(node);
+    node.set(musterServiceUnit, { ActiveEnterTimestampMonotonic: 5_000_000 });
+    node.set(gateUnit, { InactiveExitTimestampMonotonic: 9_000_000 });
+    return node;
+  }
+
+  test('it starts another run, and leaves the daemons their jobs', () => {
+    const node = isolatedNode();
+    node.at(3, () => musterRuns(node, 2));
+    node.at(6, () => {
+      clusterRuns(node);
+      node.set(gateUnit, inactive);
+      node.set(musterServiceUnit, { ActiveState: 'active', MainPID: 0 });
+    });
+    expect(node.run('watch')).toMatchObject({ status: 0, orders: [restart] });
+  });
+
+  test('it starts none for a cluster that is disabled', () => {
+    const node = isolatedNode();
+    for (const daemon of daemons) node.set(daemon, inactive);
+    expect(node.run('watch').orders).not.toContain(restart);
   });
 });

@@ -222,7 +222,7 @@ export class Machine {
     this.remove('/stand-ins/calls');
     this.remove('/stand-ins/steps');
     const orders = calls.flatMap(
-      ({ command }) => /^systemctl ((start|stop|reset-failed|daemon-reload).*)/.exec(command)?.[1] ?? [],
+      ({ command }) => /^systemctl ((start|stop|restart|reset-failed|daemon-reload).*)/.exec(command)?.[1] ?? [],
     );
     const starts = orders.filter(order => order.startsWith('start '));
     return {

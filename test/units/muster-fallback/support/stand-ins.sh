@@ -153,7 +153,7 @@ systemctl() {
       done
       return 3
       ;;
-    cancel | reset-failed | daemon-reload) ;;
+    cancel | reset-failed | restart | daemon-reload) ;;
     *) _unknown "systemctl $_verb" ;;
   esac
 }
