@@ -1,5 +1,9 @@
 /** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
-import { findUnitsOfResources, readRunningResourceUnits } from '../../cluster/pacemaker/resource-units.ts';
+import {
+  findUnitsOfResources,
+  readRunningResourceUnits,
+  stopsBeforeRemoteFilesystems,
+} from '../../cluster/pacemaker/resource-units.ts';
 import {
   clusterDaemonUnits,
   getResourceManagerUnit,
@@ -138,8 +142,10 @@ async function describeCyclesThroughResources(node: NodeFacts): Promise<string[]
 
 /** Returns the id of a resource through which this service would close a cycle, if it had After= on pacemaker. */
 export async function findResourceOrderedAfter(service: string, node: NodeFacts): Promise<string | undefined> {
-  const cib = await node.cib();
-  const resourceByUnit = await findUnitsOfResources(cib?.resources ?? [], node.unit);
+  const resources = (await node.cib())?.resources ?? [];
+  const resourceByUnit = new Map(await findUnitsOfResources(resources, node.unit));
+  const sharedFilesystem = resources.find(stopsBeforeRemoteFilesystems);
+  if (sharedFilesystem) resourceByUnit.set('remote-fs.target', sharedFilesystem.id);
   const [unit = ''] = (await findUnitsOrderedAfter([service], [...resourceByUnit.keys()], node)).keys();
   return resourceByUnit.get(unit);
 }
@@ -153,12 +159,13 @@ async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts):
   const states = await node.states(resources);
   const withNfs = [...states.values()].some(({ id }) => id === 'nfs-server.service') ? nfsHelpers : [];
   const cluster = [musterServiceUnit, 'multi-user.target', ...resources, ...withNfs];
-  // The teardown may come after a service of the file, such as iscsid, and still before the daemons.
+  // A unit may come after a service of the file, such as iscsid, and still before the daemons.
   const daemons = node.services.filter(unit => clusterDaemonUnits.includes(unit));
+  const later = listServicesAfterDaemons(node.config.services).map(({ unit }) => unit);
   const teardown = units.filter(unit => storageTeardownUnits.includes(unit));
   const others = units.filter(unit => !teardown.includes(unit));
   return new Map([
-    ...(await findUnitsOrderedAfter([...node.services, ...cluster], others, node)),
+    ...(await findUnitsOrderedAfter([...daemons, ...later, ...cluster], others, node)),
     ...(await findUnitsOrderedAfter([...daemons, ...cluster], teardown, node)),
   ]);
 }

@@ -5,6 +5,7 @@
 import { basename, resolve } from 'node:path';
 import { clusterDaemonUnits, pcsd, pcsdRuby, qdevice, sbdUnits } from '../../cluster/unit-names.ts';
 import { parseEnvironmentFile } from '../../system/systemd/environment-file.ts';
+import type { LocatedUnitSetting } from '../../system/systemd/unit-file.ts';
 import {
   listEffectiveSettings,
   listUnitsPulledInBy,
@@ -94,14 +95,17 @@ export class ScriptTracer {
     this.#sources = sources;
   }
 
-  async traceUnit(unit: UnitFileSettings, stack: readonly ScriptLocation[] = []): Promise<void> {
+  traceUnit(unit: UnitFileSettings, stack: readonly ScriptLocation[] = []): Promise<void> {
+    return this.traceLines(unit, listEffectiveSettings(unit, 'ExecStartPre', 'ExecStart', 'ExecStartPost'), stack);
+  }
+
+  async traceLines(
+    unit: UnitFileSettings,
+    lines: readonly LocatedUnitSetting[],
+    stack: readonly ScriptLocation[] = [],
+  ): Promise<void> {
     const environment = await this.#readEnvironment(unit);
-    for (const { file, line, key, value } of listEffectiveSettings(
-      unit,
-      'ExecStartPre',
-      'ExecStart',
-      'ExecStartPost',
-    )) {
+    for (const { file, line, key, value } of lines) {
       const frame = newFrame(file, [...stack, { file, line, syntax: 'unit', word: key }], environment);
       const text = value.replace(/^[-:+!]*(?:@[-:+!]*(\S+)\s+\S+)?/, '$1').replaceAll('$$', '$');
       await this.#traceText(text, frame);

@@ -78,6 +78,13 @@ function listOrderedUnits(resource: CibResource): string[] {
   return listResourceSystemdUnits(resource).filter(isUnitName);
 }
 
+const sharedFstype = /^(nfs4?|aznfs|efs|smbfs|cifs|none|gfs2|glusterfs|ceph|ocfs2|overlay(fs)?|tmpfs|cvfs|lustre)$/;
+
+/** For these types, the agent Filesystem orders pacemaker after remote-fs.target until the next boot. */
+export function stopsBeforeRemoteFilesystems({ agent, parameters }: CibResource): boolean {
+  return agent === 'ocf:heartbeat:Filesystem' && sharedFstype.test(parameters.get('fstype') ?? '');
+}
+
 function listUnitsStartedAhead(unit: UnitFacts): string[] {
   return isUp(unit) ? [] : listPulledInUnits(unit).filter(other => unit.after.includes(other));
 }

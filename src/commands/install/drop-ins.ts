@@ -5,13 +5,7 @@
  */
 import { createNodeFacts, type NodeFacts } from '../../advice/checks/node-facts.ts';
 import { findUnitsOrderedAfter } from '../../advice/checks/unit-order.ts';
-import { findServicesRequesting, readNestedRequests } from '../../advice/file/nested-requests.ts';
-import {
-  findResourceOrderedAfter,
-  findTeardownToStopAfterPacemaker,
-  findUnitsToStopAfterPacemaker,
-  readGeneratedOrder,
-} from '../../advice/file/stop-order.ts';
+import { findTeardownToStopAfterPacemaker, findUnitsToStopAfterPacemaker } from '../../advice/file/stop-order.ts';
 import {
   clusterDaemonUnits,
   corosync,
@@ -43,6 +37,7 @@ import { hasQueuedStartJob, isUp } from '../../system/systemd/systemd.ts';
 import { planRemovalOfOverrides, redirectToOverrides } from './drop-in-overrides.ts';
 import { requeueDroppedStops } from './dropped-stops.ts';
 import { manualInstallPaths } from './layout.ts';
+import { orderLaterServices, readOrderOfMaskedServices, type ServiceOrder } from './service-order.ts';
 import {
   InstallError,
   planDaemonReload,
@@ -67,8 +62,7 @@ export async function generateDropIns(node: NodeFacts, clock: Ports['clock']): P
   return [
     createGateDropIn([...gated, ...masked.map(({ unit }) => unit)], node.config),
     ...generateDropInsOffline(node.config, [...new Set([...stopLater, ...teardown])]),
-    ...(await orderLaterServices(gated, node, clock)),
-    ...masked,
+    ...[...(await orderLaterServices(gated, node, clock)), ...masked].map(createOrderDropIn),
   ];
 }
 
@@ -144,89 +138,8 @@ async function findServicesToGate(node: NodeFacts): Promise<string[]> {
   });
 }
 
-/**
- * Returns After= drop-ins for the entries of `services:` that follow pacemaker. They make systemd stop those services
- * in reverse order, and before the cluster.
- */
-async function orderLaterServices(
-  gated: readonly string[],
-  node: NodeFacts,
-  clock: Ports['clock'],
-): Promise<GeneratedUnitDropIn[]> {
-  const last = findLastClusterDaemon(node.services);
-  const later = listServicesAfterDaemons(node.config.services).flatMap(({ unit }) =>
-    gated.includes(unit) ? [unit] : [],
-  );
-  if (later.length === 0) return [];
-
-  const requests = await readNestedRequests(node, clock);
-  const planned = new Map<string, readonly string[]>(last === undefined ? [] : [[last, []]]);
-  const dropIns: GeneratedUnitDropIn[] = [];
-  for (const unit of later) {
-    // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
-    // the opposite After= would make a cycle. A service that requests this one waits for it too.
-    const behind = await includeServicesOrderedAfter(
-      [unit, ...(await findFutureSuccessors(unit, node)), ...(await findServicesRequesting(unit, requests, node))],
-      planned,
-      node,
-    );
-    // An unread script may request this service, so the service keeps its orders but gets no new one.
-    const allowed = requests.isComplete ? [...planned.keys()] : await readGeneratedOrder(unit, node.files);
-    const after = [...planned.keys()].filter(other => allowed.includes(other) && !behind.includes(other));
-    dropIns.push(createOrderDropIn(unit, after));
-    planned.set(unit, after);
-  }
-  return dropIns;
-}
-
-function createOrderDropIn(unit: string, after: readonly string[]): GeneratedUnitDropIn {
+function createOrderDropIn({ unit, after }: ServiceOrder): GeneratedUnitDropIn {
   return { unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) };
-}
-
-/** systemd shows no order of a masked unit. So a service that is masked for maintenance keeps its place behind the cluster. */
-async function readOrderOfMaskedServices(node: NodeFacts): Promise<GeneratedUnitDropIn[]> {
-  const gateLines = (await node.files.read(generatedDropInPath(gateUnit)))?.split('\n') ?? [];
-  const wereGated = node.services.filter(unit => gateLines.includes(`Before=${unit}`));
-  const later = listServicesAfterDaemons(node.config.services).map(({ unit }) => unit);
-  return await flatMapAsync(wereGated, async unit => {
-    if ((await node.unit(unit)).loadState !== 'masked') return [];
-    return [createOrderDropIn(unit, later.includes(unit) ? await readGeneratedOrder(unit, node.files) : [])];
-  });
-}
-
-/** Returns the units that come after this service once it is enabled, the stop order is written, or a resource runs. */
-async function findFutureSuccessors(unit: string, node: NodeFacts): Promise<string[]> {
-  const isAfterBoot = (await findUnitsOrderedAfter(['multi-user.target'], [unit], node)).has(unit);
-  const successors = isAfterBoot ? [] : ['multi-user.target'];
-  const teardown = await findTeardownToStopAfterPacemaker(node);
-  const precedesStopOrder = (await findUnitsOrderedAfter([unit], teardown, node)).size > 0;
-  if (precedesStopOrder || (await mayPrecedeResource(unit, node))) successors.push(getResourceManagerUnit(node.config));
-  return successors;
-}
-
-/** If muster cannot read the CIB, a service keeps its order after pacemaker, but gets no new one. */
-async function mayPrecedeResource(unit: string, node: NodeFacts): Promise<boolean> {
-  try {
-    return (await findResourceOrderedAfter(unit, node)) !== undefined;
-  } catch (error) {
-    logError(error);
-    return !(await readGeneratedOrder(unit, node.files)).includes(getResourceManagerUnit(node.config));
-  }
-}
-
-/**
- * Returns the given units plus all services that systemd would start after them. It considers both the existing unit
- * files and `planned`, the After= lines that muster is about to write.
- */
-async function includeServicesOrderedAfter(
-  firsts: readonly string[],
-  planned: ReadonlyMap<string, readonly string[]>,
-  node: NodeFacts,
-): Promise<readonly string[]> {
-  const others = [...planned.keys()].filter(unit => !firsts.includes(unit));
-  const ways = await findUnitsOrderedAfter(firsts, others, node);
-  const found = others.filter(unit => ways.has(unit) || planned.get(unit)?.some(earlier => firsts.includes(earlier)));
-  return found.length === 0 ? firsts : includeServicesOrderedAfter([...firsts, ...found], planned, node);
 }
 
 /**

@@ -47,11 +47,14 @@ export async function readStartLimit(context: RunContext, service: Service): Pro
 
 /** A boot gives up no start that systemd still runs, for as long as the cluster waits for it. */
 export function mayExceedStartLimit(context: RunContext, { service, isHeld }: LimitedStart): boolean {
-  const { config, progress } = context;
   const { unit, required, evenIfHeld, startTimeout } = service;
   if (isHeld || !isOfBoot(context) || !required || startTimeout !== undefined) return false;
   if (clusterDaemonUnits.includes(unit)) return true;
-  if (evenIfHeld || isBootWithRunningDaemons(context)) return false;
+  return !evenIfHeld && !isBootWithRunningDaemons(context) && mayDelayClusterWithoutLimit(context, unit);
+}
+
+function mayDelayClusterWithoutLimit(context: RunContext, unit: string): boolean {
+  const { config, progress } = context;
   if (comesBeforeDaemons(unit, config) || hasSecondCorosync(context, unit)) return true;
   // systemd refuses to stop corosync under the start job of such a service, so giving up would leave corosync alone.
   const { requires = [], bindsTo = [] } = progress.unitFacts.get(unit) ?? {};

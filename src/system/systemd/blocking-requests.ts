@@ -16,11 +16,19 @@ const runningOnlyVerbPattern = /^(try-restart|condrestart|(force-)?reload|try-re
 /** With one of these, systemctl waits for no job on this node that an order could block. */
 const unblockedPattern = /^(--no-block|(--job-mode=)?ignore-dependencies|-[HM].*|--(host|machine|user)\b.*)$/;
 
-/** Returns the words of a systemctl command that may name a unit whose job it waits for. */
-export function listUnitsAwaitedBy([program = '', ...args]: readonly string[]): string[] {
+/** Returns the words of a systemctl command that may name a unit whose start or reload it waits for. */
+export function listUnitsAwaitedBy(argv: readonly string[]): string[] {
+  return listUnitsAfterVerb(argv, word => verbPattern.test(word) || (word === 'enable' && argv.includes('--now')));
+}
+
+/** Like `listUnitsAwaitedBy`, but for a stop. */
+export function listStopsAwaitedBy(argv: readonly string[]): string[] {
+  return listUnitsAfterVerb(argv, word => word === 'stop' || (/^(disable|mask)$/.test(word) && argv.includes('--now')));
+}
+
+function listUnitsAfterVerb([program = '', ...args]: readonly string[], isVerb: (word: string) => boolean): string[] {
   if (basename(program) !== 'systemctl' || args.some(word => unblockedPattern.test(word))) return [];
   const words = args.filter(word => /^[^-]/.test(word));
-  const isVerb = (word: string): boolean => verbPattern.test(word) || (word === 'enable' && args.includes('--now'));
   const verbAt = words.findIndex(isVerb);
   return verbAt === -1 ? [] : words.slice(verbAt + 1).map(word => addDefaultUnitSuffix(word));
 }

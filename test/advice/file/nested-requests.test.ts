@@ -39,7 +39,8 @@ test.each([
   [`ExecStartPost=sh -c 'systemctl restart web & wait'`, true],
   [`ExecStartPost=sh -c 'wait; systemctl restart web &'`, false],
   [`ExecStartPost=sh -c 'systemctl start other | logger -t web'`, false],
-  ['ExecStopPost=systemctl restart web', false],
+  ['ExecStopPost=systemctl restart web', true],
+  ['ExecStop=systemctl stop web', false],
 ])('a service with %j requests web: %s', async (lines, doesRequest) => {
   expect(await findRequestsForWeb(lines)).toEqual(doesRequest ? ['db.service'] : []);
 });

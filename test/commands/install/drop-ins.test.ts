@@ -1,36 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { createNodeFacts } from '../../../src/advice/checks/node-facts.ts';
 import { readInstalledStopOrder } from '../../../src/advice/file/stop-order.ts';
 import { cibPath } from '../../../src/cluster/pacemaker/cib.ts';
-import { areDropInsManaged, generateDropIns } from '../../../src/commands/install/drop-ins.ts';
+import { areDropInsManaged } from '../../../src/commands/install/drop-ins.ts';
 import { rejoinGuardUnit } from '../../../src/start/rejoin/crash-records.ts';
 import { generatedDropInPath } from '../../../src/system/muster-units.ts';
 import { cib, primitive } from '../../advice/support/cib.ts';
-import { fakeSystemd, type FakeUnit } from '../../advice/support/fake-systemd.ts';
-import { config, files, node } from '../../advice/support/node.ts';
-import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import type { FakeUnit } from '../../advice/support/fake-systemd.ts';
+import { config } from '../../advice/support/node.ts';
+import { usual, written } from './support/drop-ins.ts';
 import { changeRecord, earlierStopOrder, nodeOf020, tracesOfMuster } from './support/earlier.ts';
 import { distribution, killedEverywhere, machine, unitFolder } from './support/machine.ts';
 
-const usual: FakeUnit = { after: ['basic.target'] };
 const storage = config('prerequisites: { store: { unit: store } }');
 const stopOrder = generatedDropInPath('muster-stop-order.target');
-
-/** By unit, the settings of each drop-in that needs a file, except that of the guard. */
-async function written(
-  file: string,
-  units: Record<string, FakeUnit> = {},
-  content: Record<string, string> = {},
-): Promise<Record<string, string>> {
-  const dropIns = await generateDropIns(
-    createNodeFacts(config(file), { systemd: fakeSystemd(node(units)), files: files(content) }),
-    createVirtualClock(),
-  );
-  const filled = dropIns.filter(({ unit, lines }) => lines.length > 0 && unit !== rejoinGuardUnit);
-  return Object.fromEntries(
-    filled.map(({ unit, lines }) => [unit, lines.slice(1).join(' ').replaceAll('.service', '')]),
-  );
-}
 
 test('the usual services need no drop-in', async () => {
   expect(await written('services: [corosync, corosync-qdevice, pacemaker, pcsd]', { 'pcsd.service': usual })).toEqual(
@@ -66,36 +48,6 @@ test.each([
 ])('a time daemon never waits, and a name server only after the daemons: [$services]', async ({ services, gated }) => {
   const units = { 'chronyd.service': usual, 'named.service': { ...usual, before: ['nss-lookup.target'] } };
   expect((await written(`services: [${services}]`, units))['muster-gate.service']).toBe(gated);
-});
-
-describe('later services', () => {
-  const file = 'services: [corosync, pacemaker, a, b, c]';
-  const plain = { 'a.service': usual, 'b.service': usual, 'c.service': usual };
-
-  test('stop in reverse order, and before pacemaker', async () => {
-    expect(await written(file, plain)).toEqual({
-      'muster-gate.service': 'Before=a Before=b Before=c',
-      'a.service': 'After=pacemaker',
-      'b.service': 'After=pacemaker After=a',
-      'c.service': 'After=pacemaker After=a After=b',
-    });
-  });
-
-  test('make no cycle with a unit that comes before corosync', async () => {
-    const found = await written(file, { ...plain, 'b.service': { ...usual, before: ['corosync.service'] } });
-    expect([found['a.service'], found['b.service']]).toEqual(['After=pacemaker', undefined]);
-  });
-
-  test('make no cycle together: a comes after c, and b after a', async () => {
-    expect(await written(file, { ...plain, 'c.service': { ...usual, before: ['a.service'] } })).toMatchObject({
-      'b.service': 'After=pacemaker After=a',
-      'c.service': 'After=pacemaker',
-    });
-  });
-
-  test('come after corosync on a node without pacemaker', async () => {
-    expect(await written('services: [corosync, a]', plain)).toMatchObject({ 'a.service': 'After=corosync' });
-  });
 });
 
 test.each([
@@ -252,18 +204,12 @@ describe('plan --fix on a node without muster install', () => {
 });
 
 test.each([
-  { agent: 'systemd:web', service: 'docker' },
-  { agent: 'ocf:heartbeat:VirtualDomain', service: 'libvirtd' },
-])('$service gets no order after pacemaker beside a resource $agent', async ({ agent, service }) => {
-  const units = {
-    [`${service}.service`]: usual,
-    'db.service': { after: ['docker.service'], forgotten: true },
-    'web.service': { requires: ['db.service'], after: ['db.service'], forgotten: true },
-  };
-  const content = { [cibPath]: cib(primitive('one', agent)) };
-  expect(await written(`services: [corosync, pacemaker, ${service}]`, units, content)).toEqual({
-    'muster-gate.service': `Before=${service}`,
-  });
+  { services: 'iscsid, corosync, pacemaker', order: 'After=open-iscsi' },
+  { services: 'corosync, pacemaker, iscsid', order: undefined },
+])('with [$services], a prerequisite after iscsid has the stop order $order', async ({ services, order }) => {
+  const units = { 'iscsid.service': usual, 'open-iscsi.service': { after: ['iscsid.service'] } };
+  const dropIns = await written(`prerequisites: [open-iscsi]\nservices: [${services}]`, units);
+  expect(dropIns['muster-stop-order.target']).toBe(order);
 });
 
 test.each([
@@ -275,33 +221,6 @@ test.each([
     [cibPath]: cib(primitive('one', agent)),
   });
   expect(dropIns['muster-stop-order.target']).toBe(order);
-});
-
-test.each(['After=pacemaker', undefined])(
-  'with a damaged cib.xml, a later service keeps its order: %s',
-  async order => {
-    const content = { [cibPath]: '', [generatedDropInPath('app.service')]: order ? `${order}.service\n` : '' };
-    const dropIns = await written('services: [corosync, pacemaker, app]', { 'app.service': usual }, content);
-    expect(dropIns['app.service']).toBe(order);
-  },
-);
-
-test('a masked service keeps its lines', async () => {
-  const content = {
-    [generatedDropInPath('muster-gate.service')]: '[Unit]\nBefore=app.service\n',
-    [generatedDropInPath('app.service')]: '[Unit]\nAfter=pacemaker.service\n',
-  };
-  expect(
-    await written('services: [corosync, pacemaker, app]', { 'app.service': { loadState: 'masked' } }, content),
-  ).toEqual({ 'muster-gate.service': 'Before=app', 'app.service': 'After=pacemaker' });
-});
-
-test('a later service ahead of blk-availability gets no order after pacemaker', async () => {
-  const units = { 'rbdmap.service': usual, 'blk-availability.service': { after: ['rbdmap.service'] } };
-  expect(await written('services: [corosync, pacemaker, rbdmap]', units)).toEqual({
-    'muster-gate.service': 'Before=rbdmap',
-    'muster-stop-order.target': 'After=blk-availability',
-  });
 });
 
 test.each(['db', 'db.service'])('a remote node leaves a running systemd:%s out of the stop order', async name => {

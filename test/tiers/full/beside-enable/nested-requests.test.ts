@@ -51,6 +51,25 @@ const requestedByService: Life = {
   ],
 };
 
+function requestedByStop(stopping: 'db' | 'web', request: string, wanted: 'up' | 'down' = 'up'): Life {
+  const service = (name: string): string =>
+    `${oneshot(name === stopping ? { stop: `systemctl ${request}` } : {})}[Service]\nTimeoutStopSec=20s\n`;
+  return {
+    ...onDummies,
+    title: `${stopping} stops with: ${request}`,
+    config: listing('corosync, pacemaker, db, web'),
+    site: { 'db.service': service('db'), 'web.service': service('web') },
+    events: [
+      {
+        title: 'its stop does not time out',
+        steps: [boot, isIn('web', 'active'), withMuster(isIn('muster', 'active')), `systemctl stop ${stopping}`],
+        wanted,
+        checks: [hasState(`${stopping}.service`, 'inactive')],
+      },
+    ],
+  };
+}
+
 const requestedBySocket: Life = {
   ...onDummies,
   title: 'a service uses the socket of the next one',
@@ -276,6 +295,9 @@ compareBesideEnable([
   requestedByScript('it starts pacemaker beside that dlm', 'corosync, dlm, pacemaker', 'start pacemaker', inOrder),
   ...['corosync', 'pacemaker'].map(requestedByDaemon),
   requestedByService,
+  requestedByStop('web', 'stop db'),
+  requestedByStop('web', 'stop corosync', 'down'),
+  requestedByStop('db', 'restart web'),
   requestedBySocket,
   requestedByStorage,
   requestedByHook,
