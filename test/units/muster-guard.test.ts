@@ -201,6 +201,18 @@ describe('after the daemons', () => {
   });
 
   it.each([
+    [stopped, { clean: 'run-2\n' }],
+    [unclean, unclean],
+  ])('takes the failure of pacemaker beside a skipped corosync for no crash: %j', (before, after) => {
+    const node = machine(before);
+    node.run('running');
+    node.states('muster-guard.service', 'InactiveExitTimestampMonotonic=2000\n');
+    node.states('corosync.service', `${inOrder}ActiveExitTimestampMonotonic=0\n`);
+    node.states('pacemaker.service', 'ActiveState=activating\nResult=exit-code\nExecMainStatus=69\n');
+    expect([node.run('clean'), node.content()]).toEqual([0, after]);
+  });
+
+  it.each([
     ['a wrapper has died of the signal', 'corosync', inOrder.replace('=0', '=15')],
     ['a wrapper has exited with 143', 'corosync', inOrder.replace('=0', '=143')],
     ['ExecCondition= has skipped a daemon', 'pacemaker', inOrder.replace('success', 'exec-condition')],

@@ -15,7 +15,7 @@ import { getClusterStackState, isGateShut, listServiceUnits, type RunContext } f
 import {
   doesSystemdKeepStackOrder,
   findLaterServicesToPark,
-  maySystemdSkipCorosync,
+  mustStartCorosyncFirst,
 } from '../services/queued-job-order.ts';
 import type { BootWaitTracker } from './boot-wait.ts';
 import { jobWaitsForAnyUnit, readJobsBehindGate, type WaitingJobGraph } from './job-graph.ts';
@@ -132,7 +132,7 @@ export class JobsBehindGate {
   /** Parks the jobs that systemd would run before their turn in muster.yaml. */
   async parkOutOfTurn(graph: WaitingJobGraph): Promise<void> {
     const { ports } = this.#context;
-    if (await this.#mustParkAll(graph)) {
+    if (this.#mustParkAll(graph)) {
       await this.lateStart.prepareParking();
       const all = await this.#readQueued(graph);
       await this.#protectLaterUnits(all, graph);
@@ -201,14 +201,14 @@ export class JobsBehindGate {
     await Promise.all([this.lateStart.watchTriggeredUnits(), this.targetOrders.keepAfter(parked, graph)]);
   }
 
-  async #mustParkAll(graph: WaitingJobGraph): Promise<boolean> {
+  #mustParkAll(graph: WaitingJobGraph): boolean {
     const { progress } = this.#context;
     // The fallback may open the gate at any moment once the node votes, and parking would then cancel running jobs.
     if (getClusterStackState(this.#context) !== 'down') return false;
     if (this.#bootWait.isRequested || clusterDaemonUnits.some(unit => progress.handled.has(unit))) return false;
     // The job of muster-unpark.service would run before muster has requested the daemon again, and so bring no unit back.
     if (graph.has(unparkUnit) && listDroppedDaemons(graph, this.#context).length > 0) return true;
-    return !doesSystemdKeepStackOrder(this.#context, graph) || (await maySystemdSkipCorosync(this.#context));
+    return !doesSystemdKeepStackOrder(this.#context, graph) || mustStartCorosyncFirst(this.#context);
   }
 
   /** A service of the file may be parked only because it follows another one. Its stop counts only in its own role. */

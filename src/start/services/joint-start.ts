@@ -5,10 +5,10 @@ import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
-import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import { listCorosyncUnitConditions } from './queued-job-order.ts';
+import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { mustStartCorosyncFirst } from './queued-job-order.ts';
 import { requestServiceStart, type BootGate, type ServiceRequestResult } from './request-service.ts';
-import { inferJobEnd } from './start-job.ts';
+import { inferJobEnd, type StartFailure } from './start-job.ts';
 
 /**
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
@@ -44,7 +44,7 @@ export class CorosyncPacemakerJointStart {
 
   /**
    * True if a request for pacemaker is enough to start corosync too. pacemaker must require and follow corosync, with
-   * no other service between them. corosync must also have no Condition…= that could make systemd skip it.
+   * no other service between them.
    */
   static isPossible(context: RunContext): boolean {
     const { config, progress, unitStates } = context;
@@ -66,7 +66,7 @@ export class CorosyncPacemakerJointStart {
       return facts?.after.includes(corosync) === true && facts.before.includes(pacemaker);
     };
     if (config.services.slice(pacemakerIndex + 1).some(isOrderedBetween)) return false;
-    return areAdjacent && isTied && listCorosyncUnitConditions(context).length === 0;
+    return areAdjacent && isTied && !mustStartCorosyncFirst(context);
   }
 
   /**
@@ -129,10 +129,14 @@ export class CorosyncPacemakerJointStart {
   }
 
   /**
-   * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
-   * skipped corosync. muster then stops pacemaker, and returns a note for the report.
+   * Call this after corosync has failed to start. systemd starts pacemaker all the same if it has only skipped corosync,
+   * and a typed run then stops pacemaker. Returns a note for the report.
    */
-  async keepPacemakerDown(corosyncJob: SystemdJob, { result }: FinishedJob): Promise<string | undefined> {
+  async settlePacemaker(
+    corosyncJob: SystemdJob,
+    { result }: FinishedJob,
+    failure: StartFailure,
+  ): Promise<string | undefined> {
     const { progress, ports, finished } = this.#context;
     const job = this.takePacemakerJob();
     progress.requested.delete(pacemaker);
@@ -144,6 +148,10 @@ export class CorosyncPacemakerJointStart {
     const ended = await withTimeout(job.ended, settleTimeoutMs, ports.clock, finished);
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
+    // The restarts of pacemaker bring an enabled node up once the condition holds.
+    const isSkipped = failure.is === 'hopeless' && failure.satisfiesSystemd === true;
+    if (isSkipped && isBootRun(this.#context))
+      return `systemd has started ${pacemaker} without it, and tries corosync again whenever pacemaker restarts`;
 
     const request = await this.#gate.stopRequests.requestOwnStop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;

@@ -14,7 +14,7 @@ import { gateUnit, isMusterUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import { isUp, type Systemd, type UnitCondition, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../system/systemd/unit-graph.ts';
-import { listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isBootRun, listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { isNeverParked, jobWaitsForAnyUnit, type WaitingJobGraph } from '../gate/job-graph.ts';
 import { isStartedByMusterAtBoot } from '../gate/queued-units.ts';
 import { getServiceId, listServicesWithOwnWait } from '../gate/unit-ids.ts';
@@ -47,7 +47,7 @@ export async function letServicePassGate(unit: string, graph: WaitingJobGraph, s
 /** True if the daemons are all that muster starts, and nothing can put their jobs out of order. */
 export function startsOnlyClusterDaemons(context: RunContext): boolean {
   const { config } = context;
-  if (listCorosyncUnitConditions(context).length > 0) return false;
+  if (mustStartCorosyncFirst(context)) return false;
   const units = [...listStackUnits(config), ...config.services.filter(isStartedByMusterAtBoot).map(({ unit }) => unit)];
   return units.length > 0 && units.every(unit => clusterDaemonUnits.includes(unit));
 }
@@ -63,26 +63,17 @@ export function doesSystemdKeepStackOrder(context: RunContext, graph: WaitingJob
   return down.slice(1).every((unit, index) => jobWaitsForAnyUnit(graph, unit, down.slice(index, index + 1)));
 }
 
-/** True if systemd may skip corosync for a Condition…=. The queued pacemaker would then start without it. */
-export async function maySystemdSkipCorosync(context: RunContext): Promise<boolean> {
-  const lines = listCorosyncUnitConditions(context).map(
-    ({ type, triggering, negated, parameter }) => `${type}=${triggering ? '|' : ''}${negated ? '!' : ''}${parameter}`,
-  );
-  if (lines.length === 0) return false;
-  // systemd 239 lacks this verb, and then the answer is yes.
-  const options = { timeout: 5000, signal: context.stop.signal, outside: true };
-  return (await context.ports.commands.run(['systemd-analyze', 'condition', ...lines], options)).exitCode !== 0;
-}
-
 /**
- * Returns the conditions by which systemd could skip corosync and start pacemaker. `!nocluster` is not among them,
- * because muster has ended the run earlier if the kernel command line has that word.
+ * True if a typed run has to keep pacemaker back, because systemd may skip corosync for a Condition…=. A boot lets
+ * pacemaker start, because each of its restarts tries corosync again.
  */
-export function listCorosyncUnitConditions({ progress, unitStates }: RunContext): UnitCondition[] {
-  if (!progress.unitFacts.has(pacemaker) || isUp(unitStates.get(corosync))) return [];
+export function mustStartCorosyncFirst(context: RunContext): boolean {
+  const { progress, unitStates } = context;
+  if (isBootRun(context) || !progress.unitFacts.has(pacemaker) || isUp(unitStates.get(corosync))) return false;
+  // muster has ended the run earlier if the kernel command line has that word.
   const isNocluster = ({ type, parameter, negated }: UnitCondition) =>
     type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated;
-  return progress.unitFacts.get(corosync)?.conditions.filter(condition => !isNocluster(condition)) ?? [];
+  return progress.unitFacts.get(corosync)?.conditions.some(condition => !isNocluster(condition)) === true;
 }
 
 /**

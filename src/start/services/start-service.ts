@@ -273,9 +273,8 @@ export class ServiceStarter {
     if (await this.#hasNewJobAfterStop(end))
       return this.#tryAfterLostJob(end.result, 'it was stopped and started again');
 
-    // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
-    // corosync, keep pacemaker from running.
-    const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.keepPacemakerDown(job, end);
+    // After a timeout in systemd's queue, the jobs of corosync and pacemaker stay queued.
+    const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.settlePacemaker(job, end, verdict);
     const { failure, log } = await explainFailedAttempt(context, { end, verdict, since, pacemakerNote });
     return this.#fail(end.result, failure, log);
   }

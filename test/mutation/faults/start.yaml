@@ -435,7 +435,7 @@ src/start/run/end-run.ts:
   lone-corosync-forgotten:
     test: test/start/stop/lone-corosync/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
-    code: await stopLoneCorosync(context, ending);
+    code: await stopLoneCorosync(activeRun, ending);
     becomes: ''
   findings-not-awaited:
     test: test/start/run/diagnostics/set-up-checks.test.ts
@@ -551,7 +551,7 @@ src/start/services/joint-start.ts:
   condition-of-the-site-ignored:
     test: test/start/services/joint-start.test.ts
     means: pacemaker is started though a condition may skip corosync
-    code: '&& listCorosyncUnitConditions(context).length === 0'
+    code: '&& !mustStartCorosyncFirst(context)'
     becomes: ''
 
 src/start/events/run-state.ts:

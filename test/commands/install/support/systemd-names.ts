@@ -62,6 +62,4 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Newer verbs and options whose refusal muster expects. */
-export const newerVerbs: typeof newerDirectives = {
-  'systemd-analyze condition': { since: 243, without: 'muster parks the jobs, and starts the daemons one by one' },
-};
+export const newerVerbs: typeof newerDirectives = {};

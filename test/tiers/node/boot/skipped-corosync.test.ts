@@ -27,6 +27,7 @@ describe('a boot in which systemd would skip corosync', () => {
       exitCode: 3,
       condition: 'ConditionKernelCommandLine=!nocluster',
       advice: /reboot without nocluster/,
+      pacemakerStarts: 0,
     },
     {
       title: 'for any other condition: failed',
@@ -35,8 +36,9 @@ describe('a boot in which systemd would skip corosync', () => {
       exitCode: 1,
       condition: 'ConditionPathExists=/nonexistent',
       advice: /systemctl status corosync\.service/,
+      pacemakerStarts: 1,
     },
-  ])('$title', ({ name, outcome, exitCode, condition, advice }) => {
+  ])('$title', ({ name, outcome, exitCode, condition, advice, pacemakerStarts }) => {
     let node: LabNode;
     let report: Report;
 
@@ -63,11 +65,9 @@ describe('a boot in which systemd would skip corosync', () => {
       expect(found.map(({ severity }) => severity)).toEqual(outcome === 'held' ? ['error'] : []);
     });
 
-    it('without a corosync, and without a pacemaker, which would try for ever', async () => {
-      const [corosync, pacemaker] = await node.units('corosync.service', 'pacemaker.service');
-      expect(corosync).toMatchObject({ activeState: 'inactive', inactiveExit: 0 });
-      expect(pacemaker).toMatchObject({ activeState: 'inactive', inactiveExit: 0 });
-      expect(await countStarts(node, 'pacemaker.service')).toBe(0);
+    it(`without a corosync, and with ${pacemakerStarts} starts of pacemaker`, async () => {
+      expect(await node.unit('corosync.service')).toMatchObject({ activeState: 'inactive', inactiveExit: 0 });
+      expect(await countStarts(node, 'pacemaker.service')).toBe(pacemakerStarts);
     });
 
     it('but with pcsd', async () => {

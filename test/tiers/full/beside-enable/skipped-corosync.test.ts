@@ -1,0 +1,53 @@
+/** systemd skips corosync for a condition that holds only later. The real pacemaker restarts, and so tries it again. */
+import { endsReady } from '../../lab/support/beside-enable/checks.ts';
+import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
+import {
+  boot,
+  bootAndPark,
+  debian11To13,
+  parksSoon,
+  sanReturns,
+  waitFor,
+  withMuster,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
+import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+
+const flag = '/srv/may-join';
+const runHasFailed = withMuster(isIn('muster', 'failed'));
+const pacemakerHasRestarted = until('[ "$(systemctl show -P NRestarts pacemaker)" -ge 1 ]');
+const conditionHolds = [`touch ${flag}`, waitFor('corosync.service'), until('crm_mon -1 | grep -q Online')];
+
+function skippedBy(title: string, lines: string): Life {
+  return {
+    title,
+    suites: debian11To13,
+    config: `${parksSoon}rejoin: { afterUncleanShutdown: hold }\n`,
+    site: { 'app.service': afterCluster('Requires=pacemaker.service') },
+    files: unitFiles({ 'corosync.service.d/condition.conf': lines }),
+    events: [
+      {
+        title: 'the cluster starts once it holds',
+        steps: [boot, runHasFailed, ...conditionHolds, waitFor('app.service')],
+        wanted: 'up',
+      },
+      {
+        title: 'also after parking',
+        steps: [`rm ${flag}`, ...bootAndPark, sanReturns, runHasFailed, ...conditionHolds, waitFor('app.service')],
+        wanted: 'up',
+      },
+      {
+        title: 'the restarts of pacemaker hold no later boot',
+        steps: [`rm ${flag}`, boot, pacemakerHasRestarted, `systemctl stop pacemaker; touch ${flag}`, boot],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+    ],
+  };
+}
+
+compareBesideEnable([
+  skippedBy('corosync has a condition', `[Unit]\nConditionPathExists=${flag}\n`),
+  skippedBy('corosync has an ExecCondition=', `[Service]\nExecCondition=/usr/bin/test -e ${flag}\n`),
+]);
