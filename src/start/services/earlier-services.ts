@@ -3,7 +3,7 @@ import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } 
 import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
-import { isUp, listUnitsThatStart, type Systemd } from '../../system/systemd/systemd.ts';
+import { isUp, listUnitsThatStart, type Systemd, type UnitDetails } from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
@@ -30,7 +30,7 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
   const deferred: RunEnding[] = [];
   for (const service of listDownBeforeLastDaemon(context)) {
     const { unit } = service;
-    const history = clusterDaemonUnits.includes(unit) ? 'went-down' : await readHistory(unit, ports.systemd);
+    const history = await readHistory(unit, ports.systemd);
     if (history === 'went-down' && startsNothing && blocksNextServices(service)) {
       if (!(await continuesBoot(context))) return [await failBelowPacemaker(context, unit)];
       deferred.push({ ...reportWentDown(context, unit), isDeferred: true });
@@ -71,6 +71,7 @@ function listDownBeforeLastDaemon({ config, unitStates, progress }: RunContext):
 
 async function readHistory(unit: string, systemd: Systemd): Promise<ServiceHistory> {
   const details = await systemd.details(unit);
+  if (clusterDaemonUnits.includes(unit)) return wasOnlySkipped(details) ? 'not-started' : 'went-down';
   const { activeState, job, service, inactiveExitAt } = details;
   if (job?.type === 'start') return 'not-started';
   if (activeState !== 'inactive') return 'went-down';
@@ -79,6 +80,11 @@ async function readHistory(unit: string, systemd: Systemd): Promise<ServiceHisto
   if (service?.type !== 'oneshot' || service.remainAfterExit) return hasRun ? 'went-down' : 'not-started';
   if (hasRun) return hasUnitFailed(details) ? 'went-down' : 'finished';
   return listUnitsThatStart(details).length === 0 ? 'maybe-finished' : 'not-started';
+}
+
+/** The next restart of pacemaker would start such a corosync too. */
+function wasOnlySkipped({ activeState, conditionAt, activeEnterAt }: UnitDetails): boolean {
+  return activeState === 'inactive' && conditionAt > 0 && activeEnterAt === 0;
 }
 
 async function failBelowPacemaker(context: RunContext, down: string): Promise<RunEnding> {

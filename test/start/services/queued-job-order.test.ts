@@ -166,6 +166,15 @@ describe('a corosync with a condition of its own', () => {
     expect(machine.world.systemd.activeUnits([corosync, pacemaker])).toEqual([corosync, pacemaker]);
   });
 
+  test('starts with `muster up` before that restart', async () => {
+    const machine = await lateBy(0, {
+      daemons: { corosync: { conditions, starts: [{ ends: 'condition-unmet' }, {}] } },
+    });
+    expect((await machine.run('up')).code).toBe(1);
+    machine.trigger = 'manual';
+    expect([(await machine.run('up')).code, machine.startsOf(corosync).length]).toEqual([0, 1]);
+  });
+
   test('is started apart by a typed run, so that pacemaker never runs without it', async () => {
     const machine = await lateBy(10_000, {
       daemons: { corosync: { conditions, starts: [{ ends: 'condition-unmet' }] } },

@@ -38,6 +38,12 @@ function skippedBy(title: string, lines: string): Life {
         wanted: 'up',
       },
       {
+        title: 'muster up succeeds then',
+        steps: [`rm ${flag}`, boot, runHasFailed, withMuster(`touch ${flag}; muster up`), ...conditionHolds],
+        wanted: 'up',
+        checks: [endsReady],
+      },
+      {
         title: 'the restarts of pacemaker hold no later boot',
         steps: [`rm ${flag}`, boot, pacemakerHasRestarted, `systemctl stop pacemaker; touch ${flag}`, boot],
         wanted: 'up',
