@@ -260,7 +260,8 @@ export class ServiceStarter {
     this.#attemptsMade += 1;
 
     const wasGateShut = isGateShut(context);
-    const requestedAt = ports.clock.now();
+    // A job of the boot may have run before the turn of its service.
+    const requestedAt = this.#waiter?.queue.hasJobFor(unit) ? context.beganAt : ports.clock.now();
     const job = await this.#request(joint);
     const end = await waitForStartJob(context, this, job, requestedAt);
     if (end.result === 'canceled') await throwIfShuttingDown(context);

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { FinishedJob } from '../../../src/system/systemd/systemd.ts';
 import { node } from '../../commands/support/node.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { formatLoggedEnd } from '../../system/systemd/support/logged-ends.ts';
@@ -58,6 +59,30 @@ test.for([
   const machine = node({ file, units: [helper, importer] });
   machine.world.journal = formatLoggedEnd('stopped', stoppedAt);
   expect((await machine.run('up')).code).toBe(code);
+});
+
+test('at boot, such a oneshot runs once if it has ended before its turn', async () => {
+  const afterPacemaker = { after: [pacemaker] };
+  const earlier: VirtualUnit = { name: 'earlier.service', after: [importer.name], starts: [{ takes: 5000 }] };
+  const machine = await lateBy(0, {
+    file: waitsForData('services: [corosync, pacemaker, earlier, import]'),
+    enabled: [{ ...importer, ...afterPacemaker }, earlier],
+    units: [{ ...helper, ...afterPacemaker }],
+    gated: [earlier.name, importer.name],
+  });
+  // On a busy node, the answer about the unit comes well after the end of its job.
+  const { systemd, host } = machine.world;
+  const follow = systemd.follow.bind(systemd);
+  vi.spyOn(systemd, 'follow').mockImplementation(async unit => {
+    const job = await follow(unit);
+    const readLate = async ({ result }: FinishedJob): Promise<FinishedJob> => {
+      await host.clock.sleep(100, new AbortController().signal);
+      return { result, unit: await systemd.details(unit) };
+    };
+    return { ...job, ended: job.ended.then(readLate) };
+  });
+  expect((await machine.run('up')).code).toBe(0);
+  expect(machine.requests()).not.toContain('start import');
 });
 
 test('at boot, the cluster waits for such a oneshot for as long as it runs', async () => {
