@@ -55,7 +55,7 @@ interface Membership {
 const fencingProofLifetimeMs: Milliseconds = 600_000;
 const pcsdPort = 2224;
 const removeNode = 'pcs cluster node remove NODE --skip-offline --force';
-const restart = 'systemctl stop pacemaker corosync && muster up';
+const restart = 'systemctl restart corosync && muster up';
 
 interface CrmMonSource {
   /** The cluster state that the caller last read from crm_mon, if any. */

@@ -1,6 +1,7 @@
 /** Collects the results of the starts, decides which of them end the run, and describes that end. */
 import {
   clusterDaemonUnits,
+  corosync,
   getResourceManagerUnit,
   listServicesAfterDaemons,
   pacemakerRemote,
@@ -173,11 +174,11 @@ export class StartResults {
     return undefined;
   }
 
-  /** True if somebody else brings the cluster up in spite of this service. Only this run can start the later ones. */
+  /** True if systemd or somebody else brings the cluster up in spite of this service. Only this run can start the later ones. */
   #isOverruled({ unit, ending }: FailedService, isNotLoaded: boolean): boolean {
-    if (!this.#isStartedElsewhere || !isBootRun(this.#context) || clusterDaemonUnits.includes(unit)) return false;
-    if (isNotLoaded) return true;
-    return ending.outcome === 'failed' && getClusterStackState(this.#context) === 'starting';
+    if (!isBootRun(this.#context) || clusterDaemonUnits.includes(unit)) return false;
+    if (isNotLoaded && this.#isStartedElsewhere) return true;
+    return hasFailedForGood(ending) && getClusterStackState(this.#context) === 'starting';
   }
 
   /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
@@ -210,8 +211,12 @@ function sparesNextServices(
   if (clusterDaemonUnits.includes(service.unit)) return false;
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
   if (satisfiesSystemd === true || service.evenIfHeld || (isAfterDaemons && isNotLoaded)) return true;
-  // The next run continues a start that is only late.
-  return ending.outcome === 'failed' && isBootWithRunningDaemons(context);
+  return hasFailedForGood(ending) && isBootWithRunningDaemons(context);
+}
+
+/** The next run continues a start that is only late. */
+function hasFailedForGood({ outcome }: RunEnding): boolean {
+  return outcome === 'failed' || outcome === 'broken';
 }
 
 const qdeviceAdvice =
@@ -283,5 +288,6 @@ function adaptAdviceToRunningCluster(context: RunContext, ending: RunEnding): Ru
   // A plain `muster up` starts no required service under a running pacemaker, and the cluster need not stop for it.
   const isOwnService = !clusterDaemonUnits.includes(culprit) && !config.services[culpritAt]?.evenIfHeld;
   if (isOwnService && !isUp(unitStates.get(culprit))) return { ...noted, rerunCommand: recoverCommand };
-  return sparesCluster ? noted : { ...ending, rerunCommand: restartClusterCommand };
+  if (sparesCluster) return noted;
+  return { ...ending, rerunCommand: culprit === corosync ? restartClusterCommand : recoverCommand };
 }

@@ -223,7 +223,7 @@ describe('a fault that looks like a firewall', () => {
     expect(await obstaclesIn({ alive, log: badKey })).toMatchObject([
       {
         message: expect.stringMatching(/^this node cannot decrypt what its peers send.*; .*n2/),
-        remedy: expect.stringMatching(/sha256sum .*; then: systemctl stop pacemaker corosync && muster up$/),
+        remedy: expect.stringMatching(/sha256sum .*; then: systemctl restart corosync && muster up$/),
       },
     ]);
   });

@@ -1,9 +1,9 @@
 /** These services fail the run, but the services after them start, as they would with `systemctl enable`. */
 import { describe, expect, test } from 'vitest';
-import { pacemaker } from '../../../src/cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { Report } from '../../../src/report/json-report.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
-import { dataComes, lateBy, reportOf, runRepeatedly, waitsForData } from '../gate/support/boot.ts';
+import { dataComes, lateBy, reportOf, runRepeatedly, waitsForData, withSbd } from '../gate/support/boot.ts';
 import { bootWith, webWaitsForData } from '../support/verifying.ts';
 
 const app: VirtualUnit = { name: 'app.service' };
@@ -29,6 +29,32 @@ test.each([
   'corosync, pacemaker, login, app',
 ])('nor does one that fails in [%s]', async services => {
   expect(await runWith(services, failing)).toEqual([1, [pacemaker, app.name]]);
+});
+
+test.for(['masked', 'not-found'] as const)('nor does a later one that requires a %s unit', async loadState => {
+  const units = [{ name: 'login.service', requires: ['old.service'] }, { name: 'old.service', loadState }, app];
+  const node = await lateBy(200_000, { file: waitsForData('services: [corosync, pacemaker, login, app]'), units });
+  const { code } = await node.run('up');
+  expect([code, node.world.systemd.activeUnits([pacemaker, app.name])]).toEqual([4, [pacemaker, app.name]]);
+});
+
+test('nor does one that fails while the job of pacemaker waits for sbd', async () => {
+  const node = await lateBy(0, {
+    file: waitsForData('services: [corosync, login, pacemaker, { unit: app, requires: [data] }]'),
+    enabled: [{ ...failing, type: 'oneshot', after: [corosync], before: [pacemaker] }, app],
+    gated: [failing.name, app.name],
+    ...withSbd,
+    units: withSbd.units.map(sbd => ({ ...sbd, starts: [{ takes: 60_000 }] })),
+  });
+  const { code } = await node.run('up');
+  await node.pass(120_000);
+  expect([code, node.world.systemd.activeUnits([pacemaker, app.name])]).toEqual([1, [pacemaker, app.name]]);
+});
+
+test('the advice restarts no daemon for a service before them that is not ready', async () => {
+  const services = 'services: [{ unit: app, ready: { path: /srv/app } }, corosync, pacemaker]';
+  const node = await lateBy(0, { file: waitsForData(services), units: [app] });
+  expect((await node.run('up')).out).toMatch(/then:\s+muster up --recover/);
 });
 
 test('any other failure of a required service ends the sequence', async () => {

@@ -106,7 +106,7 @@ describe.each(pickSuitesForTurn(contractSuites))('two nodes of %s that are READY
     await n2.systemctl('start', 'pacemaker');
     expect(await has(n2, 'ring-loopback')).toContain('127.0.1.1 in /etc/hosts');
     await n2.write('/etc/hosts', hosts(2));
-    await follow(n2, 'ring-loopback', 'systemctl stop pacemaker corosync && muster up');
+    await follow(n2, 'ring-loopback', 'systemctl restart corosync && muster up');
     await works(n2);
   });
 
