@@ -18,7 +18,10 @@ export interface Machine {
   /** The path of muster's note that a stop is its own. */
   readonly ownStop: string;
   /** Exit status of the program; null: killed. */
-  run(verb: string, options?: { readonly killAt?: number; readonly fails?: string }): number | null;
+  run(
+    verb: string,
+    options?: { readonly killAt?: number; readonly fails?: string; readonly result?: string },
+  ): number | null;
   /** What it called, in order. */
   calls(): Call[];
   content(): FolderContent;
@@ -77,7 +80,7 @@ ${real}
     get said() {
       return said;
     },
-    run(verb, { killAt = 0, fails = '' } = {}) {
+    run(verb, { killAt = 0, fails = '', result = 'success' } = {}) {
       const path = `${programs}:/usr/bin:/bin`;
       const env = {
         PATH: path,
@@ -86,6 +89,7 @@ ${real}
         INVOCATION_ID: 'run-2',
         KILL_AT: `${killAt}`,
         FAILS: fails,
+        SERVICE_RESULT: result,
       };
       const { status, stderr } = spawnSync('/bin/sh', [program, verb], { env, encoding: 'utf8', timeout: 10_000 });
       said = stderr;

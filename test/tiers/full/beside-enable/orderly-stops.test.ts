@@ -12,7 +12,7 @@ import {
 } from '../../lab/support/beside-enable/life.ts';
 import { isInSlowStart, slowMark, slowStartOf } from '../../lab/support/beside-enable/slow-start.ts';
 import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
-import { isIn, musterHasEnded } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { isIn, musterHasEnded, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const holdsAfterCrash = { suites: debian11To13, config: 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n' };
 const isUp = [waitFor('pacemaker.service'), withMuster(isIn('muster', 'active'))] as const;
@@ -30,7 +30,30 @@ function rebootDuringStartOf(unit: string, command: string): Life {
   };
 }
 
+const stopDuringStartOfGuard: Life = {
+  ...holdsAfterCrash,
+  title: 'the start of the guard',
+  files: unitFiles({
+    'muster-guard.service.d/slow.conf': `[Service]\nExecStartPost=/bin/sh -c '${until(`! test -e ${slowMark}`)}'\n`,
+  }),
+  events: [
+    {
+      title: 'a stop during it',
+      steps: [
+        `touch ${slowMark}`,
+        boot,
+        withMuster(until('[ "$(systemctl show -P SubState muster-guard)" = start-post ]')),
+        withMuster(`systemctl stop muster-guard corosync pacemaker; rm ${slowMark}`),
+        boot,
+      ],
+      wanted: 'up',
+      checks: [endsReady],
+    },
+  ],
+};
+
 compareBesideEnable([
+  stopDuringStartOfGuard,
   rebootDuringStartOf('corosync', 'exec sleep 1000'),
   // The child outlives the stop, because pacemaker has KillMode=process.
   rebootDuringStartOf('pacemaker', 'sleep 1000; true'),

@@ -7,9 +7,9 @@ import {
   createVolatileFolder,
   type FolderContent,
   type VolatileFolder,
-} from '../start/rejoin/crash-records/support/volatile-folder.ts';
-import { temporaryFolder } from '../system/host/support/temporary-folder.ts';
-import { inOrder, machine, program, type Machine } from './support/guard-machine.ts';
+} from '../../start/rejoin/crash-records/support/volatile-folder.ts';
+import { temporaryFolder } from '../../system/host/support/temporary-folder.ts';
+import { inOrder, machine, program, type Machine } from '../support/guard-machine.ts';
 
 /** Does to the model what the program did to the disk; `cut` is called after each step. */
 function replay(node: Machine, model: VolatileFolder, cut: () => void): void {
