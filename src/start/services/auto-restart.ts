@@ -22,7 +22,6 @@ import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
 import { leaveStartToNextRun } from './slow-service.ts';
-import { hasSecondCorosync } from './start-limit.ts';
 
 /** systemd was still trying at the deadline (`late`), or when somebody stopped the cluster (`held`). */
 export type AutoRestartResult = 'active' | 'finished' | 'late' | 'held' | 'given-up';
@@ -81,7 +80,6 @@ function findEndOfWait(
     // A restart that begins after the run brings the parked services with it, but one that is under way does not.
     return waitedMs >= managerLimitMs && isAutoRestartPending(details) ? 'given-up' : undefined;
   }
-  if (hasSecondCorosync(context, service.unit) && !isBootWithRunningDaemons(context)) return undefined;
   const end = findEndOfWaitForService(context, details, began);
   return end === 'given-up' && leaveStartToNextRun(context, service) ? 'late' : end;
 }

@@ -129,14 +129,20 @@ export class CorosyncPacemakerJointStart {
   }
 
   /**
-   * Call this after corosync has failed to start. systemd starts pacemaker all the same if it has only skipped corosync,
-   * and a typed run then stops pacemaker. Returns a note for the report.
+   * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
+   * skipped corosync. A typed run then stops pacemaker, and returns a note for the report.
    */
-  async settlePacemaker(
+  async keepPacemakerDown(
     corosyncJob: SystemdJob,
     { result }: FinishedJob,
     failure: StartFailure,
   ): Promise<string | undefined> {
+    // The jobs of both daemons stay queued for the next run.
+    if (result === 'queue-timeout') return undefined;
+    // Each restart of pacemaker tries a skipped corosync again, and so brings an enabled node up.
+    const isSkipped = failure.is === 'hopeless' && failure.satisfiesSystemd === true;
+    if (isSkipped && isBootRun(this.#context)) return undefined;
+
     const { progress, ports, finished } = this.#context;
     const job = this.takePacemakerJob();
     progress.requested.delete(pacemaker);
@@ -148,10 +154,6 @@ export class CorosyncPacemakerJointStart {
     const ended = await withTimeout(job.ended, settleTimeoutMs, ports.clock, finished);
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
-    // The restarts of pacemaker bring an enabled node up once the condition holds.
-    const isSkipped = failure.is === 'hopeless' && failure.satisfiesSystemd === true;
-    if (isSkipped && isBootRun(this.#context))
-      return `systemd has started ${pacemaker} without it, and tries corosync again whenever pacemaker restarts`;
 
     const request = await this.#gate.stopRequests.requestOwnStop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;

@@ -1,6 +1,6 @@
 /**
  * A required service between the daemons may start or restart for longer than corosync may vote alone. An enabled node
- * would come up, so the boot does not give up. The run stops corosync once, and the next one waits for the service first.
+ * would come up, so the boot does not give up. The run stops corosync, and the next one waits for the service first.
  */
 import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';

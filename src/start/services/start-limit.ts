@@ -30,6 +30,8 @@ export interface LimitedStart {
   readonly service: Service;
   /** True once somebody has stopped the cluster that waits for this start. */
   readonly isHeld: boolean;
+  /** Unlike `isHeld`, this is also true if that stop has left corosync running. */
+  readonly isStopRequested: boolean;
 }
 
 export async function readStartLimit(context: RunContext, service: Service): Promise<StartLimit> {
@@ -46,16 +48,17 @@ export async function readStartLimit(context: RunContext, service: Service): Pro
 }
 
 /** A boot gives up no start that systemd still runs, for as long as the cluster waits for it. */
-export function mayExceedStartLimit(context: RunContext, { service, isHeld }: LimitedStart): boolean {
+export function mayExceedStartLimit(context: RunContext, { service, isHeld, isStopRequested }: LimitedStart): boolean {
   const { unit, required, evenIfHeld, startTimeout } = service;
   if (isHeld || !isOfBoot(context) || !required || startTimeout !== undefined) return false;
   if (clusterDaemonUnits.includes(unit)) return true;
-  return !evenIfHeld && !isBootWithRunningDaemons(context) && mayDelayClusterWithoutLimit(context, unit);
+  if (evenIfHeld || isBootWithRunningDaemons(context)) return false;
+  return mayDelayClusterWithoutLimit(context, unit) || (hasSecondCorosync(context, unit) && !isStopRequested);
 }
 
 function mayDelayClusterWithoutLimit(context: RunContext, unit: string): boolean {
   const { config, progress } = context;
-  if (comesBeforeDaemons(unit, config) || hasSecondCorosync(context, unit)) return true;
+  if (comesBeforeDaemons(unit, config)) return true;
   // systemd refuses to stop corosync under the start job of such a service, so giving up would leave corosync alone.
   const { requires = [], bindsTo = [] } = progress.unitFacts.get(unit) ?? {};
   if (comesBetweenDaemons(unit, config) && [...requires, ...bindsTo].includes(corosync)) return true;

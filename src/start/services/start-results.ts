@@ -4,6 +4,7 @@ import {
   corosync,
   getResourceManagerUnit,
   listServicesAfterDaemons,
+  pacemaker,
   pacemakerRemote,
   qdevice,
 } from '../../cluster/unit-names.ts';
@@ -24,7 +25,7 @@ import {
   type FailedService,
   type RunEnding,
 } from '../run/ending.ts';
-import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
+import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
 import { comesBeforeDaemons } from './queued-job-order.ts';
@@ -184,6 +185,11 @@ export class StartResults {
   /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
   ending(startFailure: RunEnding | undefined, { failed, obstacles }: ServiceVerificationResult): RunEnding {
     const context = this.#context;
+    // pacemaker fails its check too in that case, but it is not the cause.
+    const ofSkippedCorosync = this.#deferred.find(({ culprit }) => culprit === corosync);
+    if (ofSkippedCorosync && startFailure?.outcome !== 'held')
+      return describeSkippedCorosync(context, ofSkippedCorosync);
+
     const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
 
     // If one service has failed its readiness check and another did not start, report the first. It may be the reason
@@ -201,6 +207,11 @@ export class StartResults {
   }
 }
 
+function describeSkippedCorosync({ unitStates }: RunContext, ending: RunEnding): RunEnding {
+  if (isDownWithoutRestart(unitStates.get(pacemaker))) return ending;
+  return { ...ending, clusterNote: 'pacemaker runs without corosync, and tries it again at each of its restarts' };
+}
+
 /** True for a failure of a required service that fails the run, but is no reason to leave the next services down. */
 function sparesNextServices(
   context: RunContext,
@@ -208,7 +219,8 @@ function sparesNextServices(
   { satisfiesSystemd, ending }: FailedService,
   isNotLoaded: boolean,
 ): boolean {
-  if (clusterDaemonUnits.includes(service.unit)) return false;
+  const isSkipped = ending.hopeless === true && satisfiesSystemd === true;
+  if (clusterDaemonUnits.includes(service.unit)) return service.unit === corosync && isSkipped && isBootRun(context);
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
   if (satisfiesSystemd === true || service.evenIfHeld || (isAfterDaemons && isNotLoaded)) return true;
   return hasFailedForGood(ending) && isBootWithRunningDaemons(context);
@@ -288,6 +300,9 @@ function adaptAdviceToRunningCluster(context: RunContext, ending: RunEnding): Ru
   // A plain `muster up` starts no required service under a running pacemaker, and the cluster need not stop for it.
   const isOwnService = !clusterDaemonUnits.includes(culprit) && !config.services[culpritAt]?.evenIfHeld;
   if (isOwnService && !isUp(unitStates.get(culprit))) return { ...noted, rerunCommand: recoverCommand };
-  if (sparesCluster) return noted;
-  return { ...ending, rerunCommand: culprit === corosync ? restartClusterCommand : recoverCommand };
+  return sparesCluster ? noted : { ...ending, rerunCommand: getRestartCommand(culprit) };
+}
+
+function getRestartCommand(unit: string): string {
+  return unit === corosync ? restartClusterCommand : recoverCommand;
 }

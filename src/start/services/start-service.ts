@@ -129,7 +129,11 @@ export class ServiceStarter {
   }
 
   get isHeld(): boolean {
-    return getClusterStackState(this.#context) === 'down' && this.#waiter?.stopRequests.hold !== undefined;
+    return getClusterStackState(this.#context) === 'down' && this.isStopRequested;
+  }
+
+  get isStopRequested(): boolean {
+    return this.#waiter?.stopRequests.hold !== undefined;
   }
 
   /** False for a service that was found running. A daemon that dies takes the stack down, which has its own attempts. */
@@ -196,13 +200,19 @@ export class ServiceStarter {
       return { is: result };
     }
 
-    const isLeftStarting = this.#context.unitStates.get(unit)?.activeState === 'activating';
-    if (result === 'held' || (isLeftStarting && this.isHeld)) this.retry.blocker = this.#waiter?.stopRequests.hold;
+    if (result === 'held' || this.#isLeftStartingAfterStop(failure))
+      this.retry.blocker = this.#waiter?.stopRequests.hold;
     emit({ type: 'service-failed', unit, detail, log: [] });
     const ending = this.#describeEnd(result, failure);
     if (ending.outcome === 'failed' && this.#attemptsMade >= attempts)
       progress.earlierRuns.record(this.#waiter ? 'failed' : 'failed-early', unit);
     return { is: 'failed', failure: { unit, detail, ending, satisfiesSystemd } };
+  }
+
+  #isLeftStartingAfterStop({ outcome }: StartFailure): boolean {
+    if (this.#context.unitStates.get(this.service.unit)?.activeState !== 'activating') return false;
+    // After a late start, somebody may still overrule that stop before the next run.
+    return outcome === 'late' ? this.isHeld : this.isStopRequested;
   }
 
   async #waitForStartByOthers(failure: StartFailure): Promise<AutoRestartResult | StoppedServiceResult> {
@@ -274,8 +284,7 @@ export class ServiceStarter {
     if (await this.#hasNewJobAfterStop(end))
       return this.#tryAfterLostJob(end.result, 'it was stopped and started again');
 
-    // After a timeout in systemd's queue, the jobs of corosync and pacemaker stay queued.
-    const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.settlePacemaker(job, end, verdict);
+    const pacemakerNote = await joint?.keepPacemakerDown(job, end, verdict);
     const { failure, log } = await explainFailedAttempt(context, { end, verdict, since, pacemakerNote });
     return this.#fail(end.result, failure, log);
   }

@@ -144,35 +144,10 @@ describe('services of the file', () => {
 
 describe('a corosync with a condition of its own', () => {
   const conditions = [{ type: 'ConditionPathExists', parameter: '/etc/maintenance', negated: true }];
-  // pacemakerd exits with 69 after 15 s without corosync.
-  const restarting = { restartAfter: 1000, starts: [{ dies: { after: 15_000, exitStatus: 69 } }, {}] };
 
   test('keeps its job', async () => {
     const machine = await lateBy(10_000, { daemons: { corosync: { conditions } } });
     expect([(await machine.run('up')).code, machine.startsOf(multiUser)]).toEqual([0, [10_300]]);
-  });
-
-  test.for([
-    { ends: 'condition-unmet', lateness: 10_000 },
-    { ends: 'condition-unmet', lateness: 120_000 },
-    { ends: 'exec-condition', lateness: 10_000 },
-    { ends: 'exec-condition', lateness: 120_000 },
-  ] as const)('starts with the restart of pacemaker after $ends at $lateness ms', async ({ ends, lateness }) => {
-    const skippedOnce = { conditions: ends === 'condition-unmet' ? conditions : [], starts: [{ ends }, {}] };
-    const machine = await lateBy(lateness, { daemons: { corosync: skippedOnce, pacemaker: restarting } });
-    const { code, err } = await machine.run('up');
-    expect([code, err]).toEqual([1, expect.stringContaining('tries corosync again whenever pacemaker restarts')]);
-    await machine.pass(60_000);
-    expect(machine.world.systemd.activeUnits([corosync, pacemaker])).toEqual([corosync, pacemaker]);
-  });
-
-  test('starts with `muster up` before that restart', async () => {
-    const machine = await lateBy(0, {
-      daemons: { corosync: { conditions, starts: [{ ends: 'condition-unmet' }, {}] } },
-    });
-    expect((await machine.run('up')).code).toBe(1);
-    machine.trigger = 'manual';
-    expect([(await machine.run('up')).code, machine.startsOf(corosync).length]).toEqual([0, 1]);
   });
 
   test('is started apart by a typed run, so that pacemaker never runs without it', async () => {

@@ -85,31 +85,22 @@ test.for([true, false])('it also does if the service requires corosync (stopLone
   expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
 });
 
-const restartsForAnHour = { ...restarting, ...ofCorosync, starts: [...Array.from({ length: 180 }, () => fails), {}] };
-
-test('the second corosync stays for as long as Restart= keeps trying', async () => {
-  const node = await bootWith(restartsForAnHour);
-  expect([await runRepeatedly(node), node.startsOf(corosync).length]).toEqual([[124, 0], 2]);
-  expect(activeUnits(node)).toEqual([corosync, pacemaker, follows.name]);
+test('such a service is given up if it also keeps failing with the second corosync', async () => {
+  const node = await bootWith({ ...restarting, ...ofCorosync, starts: [fails] });
+  expect([await runRepeatedly(node), node.startsOf(corosync).length]).toEqual([[124, 1], 2]);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
 });
 
-const slowTwice: [string, Partial<VirtualUnit>][] = [
-  ['starts', { starts: [failsSlowly, { ends: 'never' }] }],
-  ['restarts', restartsForAnHour],
-];
-
-test.for(slowTwice)('a stop of the cluster ends that wait while the service %s', async ([, changes]) => {
-  const node = await bootWith(changes);
-  node.systemctl(3_000_000, 'stop', pacemaker, corosync);
-  expect([await runRepeatedly(node), node.world.systemd.activeUnits([corosync, pacemaker])]).toEqual([[124, 3], []]);
-});
-
-test.for(slowTwice)('a start of pacemaker ends that wait while the service %s', async ([, changes]) => {
-  const node = await bootWith(changes);
-  node.systemctl(3_000_000, 'start', pacemaker);
-  expect([await runRepeatedly(node), activeUnits(node)]).toEqual([
-    [124, 1],
-    [corosync, pacemaker, follows.name],
+test.for([
+  { verb: 'stop', units: [pacemaker, corosync], code: 3, active: [] },
+  { verb: 'stop', units: [pacemaker], code: 3, active: [] },
+  { verb: 'start', units: [pacemaker], code: 1, active: [corosync, pacemaker] },
+] as const)('a $verb of $units ends the wait for a second slow start', async ({ verb, units, code, active }) => {
+  const node = await bootWith({ starts: [failsSlowly, { ends: 'never' }] });
+  node.systemctl(3_000_000, verb, ...units);
+  expect([await runRepeatedly(node), node.world.systemd.activeUnits([corosync, pacemaker])]).toEqual([
+    [124, code],
+    active,
   ]);
 });
 

@@ -11,7 +11,7 @@ import {
   withMuster,
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
-import { unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const flag = '/srv/may-join';
@@ -19,11 +19,14 @@ const runHasFailed = withMuster(isIn('muster', 'failed'));
 const pacemakerHasRestarted = until('[ "$(systemctl show -P NRestarts pacemaker)" -ge 1 ]');
 const conditionHolds = [`touch ${flag}`, waitFor('corosync.service'), until('crm_mon -1 | grep -q Online')];
 
+const hasCondition = `[Unit]\nConditionPathExists=${flag}\n`;
+
 function skippedBy(title: string, lines: string): Life {
+  const services = 'services: [corosync, { unit: pacemaker, readyTimeout: 20s }]';
   return {
     title,
     suites: debian11To13,
-    config: `${parksSoon}rejoin: { afterUncleanShutdown: hold }\n`,
+    config: `${parksSoon}rejoin: { afterUncleanShutdown: hold }\n${services}\n`,
     site: { 'app.service': afterCluster('Requires=pacemaker.service') },
     files: unitFiles({ 'corosync.service.d/condition.conf': lines }),
     events: [
@@ -53,7 +56,27 @@ function skippedBy(title: string, lines: string): Life {
   };
 }
 
+const holdsDuringRun: Life = {
+  title: 'the condition holds during the run',
+  suites: debian11To13,
+  config: `${parksSoon}services: [corosync, locks, pacemaker, app]\n`,
+  site: {
+    'locks.service': oneshot({ unit: ['After=corosync.service', 'Before=pacemaker.service'] }),
+    'app.service': afterCluster(),
+  },
+  files: unitFiles({ 'corosync.service.d/condition.conf': hasCondition }),
+  events: [
+    {
+      title: 'it succeeds, also after parking',
+      steps: [...bootAndPark, sanReturns, pacemakerHasRestarted, ...conditionHolds],
+      wanted: 'up',
+      checks: [endsReady],
+    },
+  ],
+};
+
 compareBesideEnable([
-  skippedBy('corosync has a condition', `[Unit]\nConditionPathExists=${flag}\n`),
+  holdsDuringRun,
+  skippedBy('corosync has a condition', hasCondition),
   skippedBy('corosync has an ExecCondition=', `[Service]\nExecCondition=/usr/bin/test -e ${flag}\n`),
 ]);

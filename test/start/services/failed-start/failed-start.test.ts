@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { corosync } from '../../../src/cluster/unit-names.ts';
-import { describeFailedStart } from '../../../src/start/services/failed-start.ts';
-import { createUnretryableFailure } from '../../../src/start/services/start-job.ts';
+import { corosync } from '../../../../src/cluster/unit-names.ts';
+import { describeFailedStart } from '../../../../src/start/services/failed-start.ts';
+import { createUnretryableFailure } from '../../../../src/start/services/start-job.ts';
 
 test('a failure that no retry helps also ends the attempts of the stack', () => {
   expect(describeFailedStart(corosync, createUnretryableFailure('it is masked'))).toMatchObject({
