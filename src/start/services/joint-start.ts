@@ -5,8 +5,8 @@ import { timedOut, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isUp, type FinishedJob, type SystemdJob } from '../../system/systemd/systemd.ts';
-import { getClusterStackState, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
-import { mustStartCorosyncFirst } from './queued-job-order.ts';
+import { getClusterStackState, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { leavesSkippedCorosyncToPacemaker, mustStartCorosyncFirst } from './queued-job-order.ts';
 import { requestServiceStart, type BootGate, type ServiceRequestResult } from './request-service.ts';
 import { inferJobEnd, type StartFailure } from './start-job.ts';
 
@@ -130,7 +130,7 @@ export class CorosyncPacemakerJointStart {
 
   /**
    * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
-   * skipped corosync. A typed run then stops pacemaker, and returns a note for the report.
+   * skipped corosync. If muster then stops pacemaker, this returns a note for the report.
    */
   async keepPacemakerDown(
     corosyncJob: SystemdJob,
@@ -139,9 +139,8 @@ export class CorosyncPacemakerJointStart {
   ): Promise<string | undefined> {
     // The jobs of both daemons stay queued for the next run.
     if (result === 'queue-timeout') return undefined;
-    // Each restart of pacemaker tries a skipped corosync again, and so brings an enabled node up.
     const isSkipped = failure.is === 'hopeless' && failure.satisfiesSystemd === true;
-    if (isSkipped && isBootRun(this.#context)) return undefined;
+    if (isSkipped && leavesSkippedCorosyncToPacemaker(this.#context)) return undefined;
 
     const { progress, ports, finished } = this.#context;
     const job = this.takePacemakerJob();

@@ -64,12 +64,18 @@ export function doesSystemdKeepStackOrder(context: RunContext, graph: WaitingJob
 }
 
 /**
- * True if a typed run has to keep pacemaker back, because systemd may skip corosync for a Condition…=. A boot lets
- * pacemaker start, because each of its restarts tries corosync again.
+ * A boot lets pacemaker start although systemd has skipped corosync, because each restart of pacemaker tries corosync
+ * again. After a trial, the next run waits for corosync's check instead.
  */
+export function leavesSkippedCorosyncToPacemaker(context: RunContext): boolean {
+  return isBootRun(context) && !context.progress.isCorosyncOnTrial;
+}
+
+/** True if the run has to keep pacemaker back, because systemd may skip corosync for a Condition…=. */
 export function mustStartCorosyncFirst(context: RunContext): boolean {
   const { progress, unitStates } = context;
-  if (isBootRun(context) || !progress.unitFacts.has(pacemaker) || isUp(unitStates.get(corosync))) return false;
+  if (leavesSkippedCorosyncToPacemaker(context)) return false;
+  if (!progress.unitFacts.has(pacemaker) || isUp(unitStates.get(corosync))) return false;
   // muster has ended the run earlier if the kernel command line has that word.
   const isNocluster = ({ type, parameter, negated }: UnitCondition) =>
     type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated;

@@ -28,7 +28,7 @@ import {
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
 import type { ServiceVerificationResult } from '../verify/verify-services.ts';
 import type { PrerequisiteWaiter } from '../wait/waiter.ts';
-import { comesBeforeDaemons } from './queued-job-order.ts';
+import { comesBeforeDaemons, leavesSkippedCorosyncToPacemaker } from './queued-job-order.ts';
 import { failedAgain, type ReasonNotToStart } from './service-history.ts';
 import type { ServiceStarter, ServiceStartResult } from './start-service.ts';
 
@@ -220,7 +220,8 @@ function sparesNextServices(
   isNotLoaded: boolean,
 ): boolean {
   const isSkipped = ending.hopeless === true && satisfiesSystemd === true;
-  if (clusterDaemonUnits.includes(service.unit)) return service.unit === corosync && isSkipped && isBootRun(context);
+  if (service.unit === corosync) return isSkipped && leavesSkippedCorosyncToPacemaker(context);
+  if (clusterDaemonUnits.includes(service.unit)) return false;
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
   if (satisfiesSystemd === true || service.evenIfHeld || (isAfterDaemons && isNotLoaded)) return true;
   return hasFailedForGood(ending) && isBootWithRunningDaemons(context);
