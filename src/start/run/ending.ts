@@ -144,7 +144,8 @@ export interface FailedService {
 
 /**
  * The command that muster advises if pacemaker still runs after a failure, because `muster up` leaves running services
- * alone. corosync reads most settings only at its start. Unlike a stop, a restart brings back the units that require it.
+ * alone. It stops corosync too, which would otherwise vote without pacemaker, and which reads most settings only at its
+ * start.
  */
-export const restartClusterCommand = 'systemctl restart corosync && muster up';
+export const restartClusterCommand = 'systemctl stop pacemaker corosync && muster up';
 export const recoverCommand = 'muster up --recover';

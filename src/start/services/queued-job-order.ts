@@ -68,7 +68,7 @@ export function doesSystemdKeepStackOrder(context: RunContext, graph: WaitingJob
  * again. After a trial, the next run waits for corosync's check instead.
  */
 export function leavesSkippedCorosyncToPacemaker(context: RunContext): boolean {
-  return isBootRun(context) && !context.progress.isCorosyncOnTrial;
+  return isBootRun(context) && !context.progress.isCorosyncOnTrial && context.config.stack.onFailure !== 'stop';
 }
 
 /** True if the run has to keep pacemaker back, because systemd may skip corosync for a Condition…=. */

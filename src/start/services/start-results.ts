@@ -171,6 +171,8 @@ export class StartResults {
     const isNotLoaded = notLoaded !== undefined;
     const isSpared = sparesNextServices(this.#context, service, failure, isNotLoaded);
     if (!isSpared && !this.#isOverruled(failure, isNotLoaded)) return failure.ending;
+    // The request for a later service may start a skipped corosync after all, and that must not stay alone.
+    if (service.unit === corosync) this.#context.progress.requested.add(corosync);
     this.defer(notLoaded ?? failure.ending);
     return undefined;
   }
@@ -179,6 +181,9 @@ export class StartResults {
   #isOverruled({ unit, ending }: FailedService, isNotLoaded: boolean): boolean {
     if (!isBootRun(this.#context) || clusterDaemonUnits.includes(unit)) return false;
     if (isNotLoaded && this.#isStartedElsewhere) return true;
+    // The boot's job of pacemaker may wait for this very service, whose time is over.
+    const isStillStarting = this.#context.unitStates.get(unit)?.activeState === 'activating';
+    if (isStillStarting && !this.#isStartedElsewhere) return false;
     return hasFailedForGood(ending) && getClusterStackState(this.#context) === 'starting';
   }
 

@@ -51,6 +51,16 @@ test('nor does one that fails while the job of pacemaker waits for sbd', async (
   expect([code, node.world.systemd.activeUnits([pacemaker, app.name])]).toEqual([1, [pacemaker, app.name]]);
 });
 
+test('a service between the daemons still ends the boot at its startTimeout', async () => {
+  const hanging = { type: 'oneshot', timeoutStart: Infinity, starts: [{ ends: 'never' }] } as const;
+  const node = await lateBy(0, {
+    file: waitsForData('services: [corosync, { unit: app, startTimeout: 30s }, pacemaker]'),
+    enabled: [{ ...app, ...hanging, after: [corosync], before: [pacemaker] }],
+    gated: [app.name],
+  });
+  expect(await runRepeatedly(node)).toEqual([1]);
+});
+
 test('the advice restarts no daemon for a service before them that is not ready', async () => {
   const services = 'services: [{ unit: app, ready: { path: /srv/app } }, corosync, pacemaker]';
   const node = await lateBy(0, { file: waitsForData(services), units: [app] });

@@ -14,13 +14,16 @@ interface Skips {
   readonly ends?: 'condition-unmet' | 'exec-condition';
   readonly lateness?: Milliseconds;
   readonly between?: readonly VirtualUnit[];
+  readonly stack?: string;
 }
 
-function bootWith({ count, ends = 'condition-unmet', lateness = 0, between = [] }: Skips): Promise<Boot> {
+function bootWith({ count, ends = 'condition-unmet', lateness = 0, between = [], stack = '' }: Skips): Promise<Boot> {
   const repeat = <Item>(item: Item): Item[] => Array.from({ length: count }, () => item);
   const own = [...between, app].map(({ name }) => name);
   return lateBy(lateness, {
-    file: waitsForData(`services: [${own.toSpliced(-1, 0, pacemaker).toSpliced(0, 0, corosync).join(', ')}]`),
+    file: waitsForData(
+      `services: [${own.toSpliced(-1, 0, pacemaker).toSpliced(0, 0, corosync).join(', ')}]\nstack: { ${stack} }`,
+    ),
     enabled: [...between, app],
     gated: own,
     daemons: {
@@ -67,4 +70,18 @@ test('a stop of pacemaker ends its restarts and the run', async () => {
   await node.run('up');
   await node.pass(600_000);
   expect([node.startsOf(pacemaker).length, node.world.systemd.activeUnits([corosync, pacemaker])]).toEqual([2, []]);
+});
+
+test('with `onFailure: stop`, no pacemaker is left', async () => {
+  const node = await bootWith({ count: 30, stack: 'onFailure: stop' });
+  expect((await node.run('up')).code).toBe(1);
+  await node.pass(600_000);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
+});
+
+test('a corosync that a failing service has pulled in does not stay alone', async () => {
+  const failing = { ...locks, requires: [corosync], starts: [{ takes: 10, ends: { exitStatus: 1 } }] };
+  const node = await bootWith({ count: 1, lateness: 120_000, between: [failing] });
+  expect([(await node.run('up')).code, node.startsOf(corosync).length]).toEqual([1, 1]);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
 });

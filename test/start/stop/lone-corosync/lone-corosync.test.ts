@@ -67,7 +67,7 @@ describe('a corosync that goes down after it was ready', () => {
       daemons: dies(1000),
       comes: [...started, '2s failed 1'],
       says: /^corosync\.service does not work, because it was up for 1s/,
-      advises: /; then: systemctl restart corosync && muster up$/,
+      advises: /; then: systemctl stop pacemaker corosync && muster up$/,
       tells: ['service-ready corosync 0.3s', 'service-observed pacemaker 1.3s', 'service-failed corosync 2s'],
     },
     {

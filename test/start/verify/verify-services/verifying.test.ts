@@ -56,7 +56,7 @@ describe('ready is more than active', () => {
       cluster: { votequorum: false },
       comes: [...starts, '2s failed 1'],
       says: /^corosync\.service does not work, because it cannot become ready: corosync runs without votequorum.*; attempt 1 of 3 of the stack; not started again: another attempt would not help/,
-      advises: /`provider: corosync_votequorum` .*; then: systemctl restart corosync && muster up$/,
+      advises: /`provider: corosync_votequorum` .*; then: systemctl stop pacemaker corosync && muster up$/,
       tells: ['service-failed corosync 0.3s', 'service-observed pacemaker 0.3s'],
       neverTells: ['service-failed pacemaker'],
     },

@@ -88,7 +88,7 @@ describe('a daemon that fails', () => {
       /^pacemaker\.service does not work, because it was not ready within 4s: .*controller/,
     );
     expect(run.report.diagnosis?.cause?.code, await explain(run)).toBe('controller-stuck');
-    expect(run.report.advice).toMatch(/^check its state: .*; then: systemctl restart corosync && muster up$/);
+    expect(run.report.advice).toMatch(/^check its state: .*; then: systemctl stop pacemaker corosync && muster up$/);
     expect(findService(run.report, 'corosync.service').state).toBe('ready');
     expect(await states()).toEqual(['active', 'active', 'active']);
   });
@@ -161,7 +161,7 @@ describe('a corosync that dies', () => {
       state: 'active',
       detail: expect.stringMatching(/^corosync went down/) as string,
     });
-    expect(run.report.advice).toContain('; then: systemctl restart corosync && muster up');
+    expect(run.report.advice).toContain('; then: systemctl stop pacemaker corosync && muster up');
   });
 });
 

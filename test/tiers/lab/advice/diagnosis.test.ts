@@ -104,7 +104,7 @@ describe.each(suites)('what keeps the stack of a %s node from coming up', suite 
     const details = `${progress}\n${await story(node)}`;
     expect(report.findings.map(({ code }) => code)).toContain('quorum-provider');
     expect(report.diagnosis?.cause?.code, details).toBe('quorum-provider-missing');
-    expect(report.advice).toMatch(/corosync_votequorum.*; then: systemctl restart corosync && muster up$/);
+    expect(report.advice).toMatch(/corosync_votequorum.*; then: systemctl stop pacemaker corosync && muster up$/);
     const corosync = findService(report, 'corosync.service');
     expect(corosync.detail, details).toMatch(/^it cannot become ready: corosync runs without votequorum/);
     const failed = report.events.find(event => event.type === 'service-failed' && event.unit === 'corosync.service');
