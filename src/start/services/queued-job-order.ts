@@ -74,7 +74,8 @@ export function leavesSkippedCorosyncToPacemaker(context: RunContext): boolean {
 /** True if the run has to keep pacemaker back, because systemd may skip corosync for a Condition…=. */
 export function mustStartCorosyncFirst(context: RunContext): boolean {
   const { progress, unitStates } = context;
-  if (leavesSkippedCorosyncToPacemaker(context)) return false;
+  // An ordinary boot would have to park its jobs for that, although the condition usually holds.
+  if (isBootRun(context) && !progress.isCorosyncOnTrial) return false;
   if (!progress.unitFacts.has(pacemaker) || isUp(unitStates.get(corosync))) return false;
   // muster has ended the run earlier if the kernel command line has that word.
   const isNocluster = ({ type, parameter, negated }: UnitCondition) =>

@@ -145,8 +145,9 @@ describe('services of the file', () => {
 describe('a corosync with a condition of its own', () => {
   const conditions = [{ type: 'ConditionPathExists', parameter: '/etc/maintenance', negated: true }];
 
-  test('keeps its job', async () => {
-    const machine = await lateBy(10_000, { daemons: { corosync: { conditions } } });
+  test.for(['leave', 'stop'])('keeps its job with `onFailure: %s`', async onFailure => {
+    const file = waitsForData(`stack: { onFailure: ${onFailure} }`);
+    const machine = await lateBy(10_000, { file, daemons: { corosync: { conditions } } });
     expect([(await machine.run('up')).code, machine.startsOf(multiUser)]).toEqual([0, [10_300]]);
   });
 
