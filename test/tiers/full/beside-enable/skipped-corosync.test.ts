@@ -5,6 +5,7 @@ import {
   boot,
   bootAndPark,
   debian11To13,
+  debian12And13,
   parksSoon,
   sanReturns,
   waitFor,
@@ -17,7 +18,12 @@ import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiti
 const flag = '/srv/may-join';
 const runHasFailed = withMuster(isIn('muster', 'failed'));
 const pacemakerHasRestarted = until('[ "$(systemctl show -P NRestarts pacemaker)" -ge 1 ]');
-const conditionHolds = [`touch ${flag}`, waitFor('corosync.service'), until('crm_mon -1 | grep -q Online')];
+const conditionHolds = [
+  waitFor('pacemaker.service'),
+  `touch ${flag}`,
+  waitFor('corosync.service'),
+  until('crm_mon -1 | grep -q Online'),
+];
 
 const hasCondition = `[Unit]\nConditionPathExists=${flag}\n`;
 
@@ -78,5 +84,9 @@ const holdsDuringRun: Life = {
 compareBesideEnable([
   holdsDuringRun,
   skippedBy('corosync has a condition', hasCondition),
-  skippedBy('corosync has an ExecCondition=', `[Service]\nExecCondition=/usr/bin/test -e ${flag}\n`),
+  // On Debian 11, such a skip fails the job of pacemaker, so an enabled node stays down too.
+  {
+    ...skippedBy('corosync has an ExecCondition=', `[Service]\nExecCondition=/usr/bin/test -e ${flag}\n`),
+    suites: debian12And13,
+  },
 ]);
