@@ -129,8 +129,8 @@ export class CorosyncPacemakerJointStart {
   }
 
   /**
-   * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
-   * skipped corosync. If muster then stops pacemaker, this returns a note for the report.
+   * Keeps pacemaker from running after corosync has failed to start, unless a boot leaves a skipped corosync to its
+   * restarts. Returns a note for the report if pacemaker had to be stopped.
    */
   async keepPacemakerDown(
     corosyncJob: SystemdJob,

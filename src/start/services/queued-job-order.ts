@@ -65,7 +65,7 @@ export function doesSystemdKeepStackOrder(context: RunContext, graph: WaitingJob
 
 /**
  * A boot lets pacemaker start although systemd has skipped corosync, because each restart of pacemaker tries corosync
- * again. After a trial, the next run waits for corosync's check instead.
+ * again. After a trial of corosync, the next run waits until the check of corosync.conf passes instead.
  */
 export function leavesSkippedCorosyncToPacemaker(context: RunContext): boolean {
   return isBootRun(context) && !context.progress.isCorosyncOnTrial && context.config.stack.onFailure !== 'stop';

@@ -190,7 +190,7 @@ export class StartResults {
   /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
   ending(startFailure: RunEnding | undefined, { failed, obstacles }: ServiceVerificationResult): RunEnding {
     const context = this.#context;
-    // pacemaker fails its check too in that case, but it is not the cause.
+    // Without a corosync that systemd has skipped, pacemaker fails its check too, but it is not the cause.
     const ofSkippedCorosync = this.#deferred.find(({ culprit }) => culprit === corosync);
     if (ofSkippedCorosync && startFailure?.outcome !== 'held')
       return describeSkippedCorosync(context, ofSkippedCorosync);
