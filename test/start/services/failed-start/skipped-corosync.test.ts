@@ -79,6 +79,15 @@ test('with `onFailure: stop`, no pacemaker is left', async () => {
   expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([]);
 });
 
+test('but the report says so if pacemaker keeps its job behind a service', async () => {
+  const slow = { ...locks, starts: [{ takes: 3000 }] };
+  const node = await bootWith({ count: 30, stack: 'onFailure: stop', between: [slow] });
+  const { code, err } = await node.run('up');
+  expect([code, err]).toEqual([1, expect.stringContaining('left as it is: pacemaker.service did not stop')]);
+  await node.pass(600_000);
+  expect(node.world.systemd.activeUnits([corosync, pacemaker])).toEqual([corosync, pacemaker]);
+});
+
 test('a corosync that a failing service has pulled in does not stay alone', async () => {
   const failing = { ...locks, requires: [corosync], starts: [{ takes: 10, ends: { exitStatus: 1 } }] };
   const node = await bootWith({ count: 1, lateness: 120_000, between: [failing] });
