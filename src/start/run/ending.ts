@@ -133,13 +133,15 @@ export function createUnitFailureEnding(unit: string, reason: string): RunEnding
   return { outcome: 'failed', reason, advice: inspectUnitRemedy(unit), rerunCommand: 'muster up', culprit: unit };
 }
 
+/** systemd counts such a start as a success, so it starts the units that require the service all the same. */
+export type CleanEnd = 'skipped' | 'exited';
+
 /** A service that does not work, and how the run ends if that service is required. */
 export interface FailedService {
   readonly unit: string;
   readonly detail: string;
   readonly ending: RunEnding;
-  /** True if systemd would start the units that require this one all the same. */
-  readonly satisfiesSystemd?: boolean | undefined;
+  readonly cleanEnd?: CleanEnd | undefined;
 }
 
 /**

@@ -139,8 +139,7 @@ export class CorosyncPacemakerJointStart {
   ): Promise<string | undefined> {
     // The jobs of both daemons stay queued for the next run.
     if (result === 'queue-timeout') return undefined;
-    const isSkipped = failure.is === 'hopeless' && failure.satisfiesSystemd === true;
-    if (isSkipped && leavesSkippedCorosyncToPacemaker(this.#context)) return undefined;
+    if (failure.cleanEnd === 'skipped' && leavesSkippedCorosyncToPacemaker(this.#context)) return undefined;
 
     const { progress, ports, finished } = this.#context;
     const job = this.takePacemakerJob();

@@ -6,12 +6,7 @@ import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { ReasonCode } from '../../lib/reason-code.ts';
 import { formatLabelledList } from '../../lib/text/phrasing.ts';
-import {
-  explainFailedStartJob,
-  explainRefusedStart,
-  parseConflictingJob,
-  type UnitDownCode,
-} from '../../system/systemd/down-reasons.ts';
+import { explainFailedStartJob, explainRefusedStart, parseConflictingJob } from '../../system/systemd/down-reasons.ts';
 import { readLoggedFinish } from '../../system/systemd/logged-finish.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
@@ -31,6 +26,7 @@ import { cancelMusterStartJobIfAheadOf } from '../gate/parking/park-jobs.ts';
 import { isStartJobDone } from '../gate/parking/unit-results.ts';
 import { watchRequestsOf } from '../gate/requested-services.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
+import type { CleanEnd } from '../run/ending.ts';
 import { isRestartQueued, throwIfShuttingDown } from '../run/shutdown.ts';
 import { followJoblessOneshot } from './jobless-oneshot.ts';
 import { leaveStartToNextRun } from './slow-service.ts';
@@ -61,22 +57,12 @@ export interface StartFailure {
    */
   readonly outcome?: 'failed' | 'held' | 'broken' | 'late';
   readonly reasonCode?: ReasonCode;
-  /** True if systemd counts the start as a success, because it has skipped the unit or the unit has ended cleanly. */
-  readonly satisfiesSystemd?: boolean;
+  readonly cleanEnd?: CleanEnd | undefined;
 }
 
 export function createUnretryableFailure(detail: string, outcome: StartFailure['outcome'] = 'failed'): StartFailure {
   return { is: 'hopeless', outcome, detail };
 }
-
-/** If a start fails for one of these reasons, muster does not retry, because the result would be the same. */
-const unretryableCodes: UnitDownCode[] = [
-  'start-cancelled',
-  'nocluster',
-  'condition-unmet',
-  'exec-condition',
-  'ended-for-good',
-];
 
 /**
  * Decides whether a start job has succeeded. The result `done` is not enough: a failed condition gives `done` too, and
@@ -89,11 +75,18 @@ export function classifyStartJobResult(end: FinishedJob): { readonly is: 'active
   const hasRun = hasSucceeded && (conditionResult || wasSkippedAsFinished(end.unit));
   const satisfiesSystemd = isStartJobDone(end) && activeState === 'inactive';
   if (isUp(end.unit) || (satisfiesSystemd && hasRun)) return { is: 'active' };
+  return classifyFailedJob(end, satisfiesSystemd);
+}
+
+function classifyFailedJob(end: FinishedJob, satisfiesSystemd: boolean): StartFailure {
   const { code, fact } = explainFailedStartJob(end);
-  if (!unretryableCodes.includes(code)) return { is: 'failed', detail: `it ${fact}`, satisfiesSystemd };
-  const failure = createUnretryableFailure(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
-  if (code === 'ended-for-good' || code === 'start-cancelled') return { ...failure, reasonCode: code };
-  return code === 'nocluster' ? failure : { ...failure, satisfiesSystemd };
+  const detail = `it ${fact}`;
+  if (code === 'nocluster') return createUnretryableFailure(detail, 'held');
+  if (code === 'ended-for-good' || code === 'start-cancelled')
+    return { ...createUnretryableFailure(detail), reasonCode: code };
+  if (code === 'condition-unmet' || code === 'exec-condition')
+    return { ...createUnretryableFailure(detail), cleanEnd: satisfiesSystemd ? 'skipped' : undefined };
+  return { is: 'failed', detail, cleanEnd: satisfiesSystemd ? 'exited' : undefined };
 }
 
 /**

@@ -221,14 +221,13 @@ function describeSkippedCorosync({ unitStates }: RunContext, ending: RunEnding):
 function sparesNextServices(
   context: RunContext,
   service: Service,
-  { satisfiesSystemd, ending }: FailedService,
+  { cleanEnd, ending }: FailedService,
   isNotLoaded: boolean,
 ): boolean {
-  const isSkipped = ending.hopeless === true && satisfiesSystemd === true;
-  if (service.unit === corosync) return isSkipped && leavesSkippedCorosyncToPacemaker(context);
+  if (service.unit === corosync) return cleanEnd === 'skipped' && leavesSkippedCorosyncToPacemaker(context);
   if (clusterDaemonUnits.includes(service.unit)) return false;
   const isAfterDaemons = listServicesAfterDaemons(context.config.services).includes(service);
-  if (satisfiesSystemd === true || service.evenIfHeld || (isAfterDaemons && isNotLoaded)) return true;
+  if (cleanEnd !== undefined || service.evenIfHeld || (isAfterDaemons && isNotLoaded)) return true;
   return hasFailedForGood(ending) && isBootWithRunningDaemons(context);
 }
 

@@ -183,7 +183,7 @@ export class ServiceStarter {
   async #endAttempts(failure: StartFailure): Promise<ServiceStartResult> {
     const { config, emit, progress, stop } = this.#context;
     const { unit, readyTimeout, attempts } = this.service;
-    const { detail, satisfiesSystemd } = failure;
+    const { detail, cleanEnd } = failure;
     let result = await this.#waitForStartByOthers(failure);
     // Each further run would leave corosync alone for another deadline, so the service gets only its remaining attempts.
     if (result === 'due' && comesBetweenDaemons(unit, config)) {
@@ -206,7 +206,7 @@ export class ServiceStarter {
     const ending = this.#describeEnd(result, failure);
     if (ending.outcome === 'failed' && this.#attemptsMade >= attempts)
       progress.earlierRuns.record(this.#waiter ? 'failed' : 'failed-early', unit);
-    return { is: 'failed', failure: { unit, detail, ending, satisfiesSystemd } };
+    return { is: 'failed', failure: { unit, detail, ending, cleanEnd } };
   }
 
   #isLeftStartingAfterStop({ outcome }: StartFailure): boolean {

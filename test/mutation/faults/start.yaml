@@ -46,13 +46,13 @@ src/start/services/start-job.ts:
   cancelled-is-tried-again:
     test: test/start/services/start-job/job-verdict.test.ts
     means: muster starts again what an administrator has just stopped
-    code: "'start-cancelled',"
+    code: "|| code === 'start-cancelled'"
     becomes: ''
   fatal-exit-is-tried-again:
     test: test/start/services/start-job/job-verdict.test.ts
     means: a fenced node whose pacemaker shut itself down for good is started again
-    code: ", 'ended-for-good', ]"
-    becomes: ']'
+    code: "code === 'ended-for-good' ||"
+    becomes: ''
   rival-outlasted:
     test: test/start/services/start-service/hopeless.test.ts
     means: muster waits until somebody's other service is up, to stop it for ours
