@@ -142,21 +142,24 @@ function createOrderDropIn({ unit, after }: ServiceOrder): GeneratedUnitDropIn {
   return { unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) };
 }
 
-/**
- * Plans the steps that write the given systemd drop-ins and delete any others that muster generated earlier. An empty
- * drop-in gets no file.
- */
+/** Plans the steps that write the given systemd drop-ins. An empty drop-in gets no file. */
+export function planDropInWrites(
+  dropIns: readonly GeneratedUnitDropIn[],
+  files: FileSystemPort,
+): Promise<InstallStep[]> {
+  return flatMapAsync(dropIns, async ({ unit, what, lines }): Promise<InstallStep[]> => {
+    const [path, text] = [generatedDropInPath(unit), `${[head, ...lines].join('\n')}\n`];
+    if (lines.length === 0 || (await files.read(path)) === text) return [];
+    return [{ change: { verb: 'write', object: path, rest: ` (${what})` }, run: () => files.write(path, text, 0o644) }];
+  });
+}
+
+/** Like `planDropInWrites`, but the steps also delete all other drop-ins that muster has generated. */
 export async function planDropInSteps(
   dropIns: readonly GeneratedUnitDropIn[],
   files: FileSystemPort,
 ): Promise<InstallStep[]> {
   const wanted = dropIns.filter(({ lines }) => lines.length > 0);
-  const writing = await flatMapAsync(wanted, async ({ unit, what, lines }): Promise<InstallStep[]> => {
-    const [path, text] = [generatedDropInPath(unit), `${[head, ...lines].join('\n')}\n`];
-    if ((await files.read(path)) === text) return [];
-    return [{ change: { verb: 'write', object: path, rest: ` (${what})` }, run: () => files.write(path, text, 0o644) }];
-  });
-
   const folders = ((await files.list(manualInstallPaths.unitFolder)) ?? []).filter(name => name.endsWith('.d'));
   const others = folders
     .map(name => name.slice(0, -'.d'.length))
@@ -170,7 +173,7 @@ export async function planDropInSteps(
     };
     return [{ change: { verb: 'remove', object: path }, run }];
   });
-  return [...(await planRemovalOfOverrides(files)), ...removing, ...writing];
+  return [...(await planRemovalOfOverrides(files)), ...removing, ...(await planDropInWrites(wanted, files))];
 }
 
 /**

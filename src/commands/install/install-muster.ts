@@ -37,7 +37,7 @@ import {
   stopOrderUnit,
 } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
-import { generateDropIns, refreshDropIns, startStopOrderUnitIfNeeded } from './drop-ins.ts';
+import { generateDropIns, planDropInSteps, refreshDropIns, startStopOrderUnitIfNeeded } from './drop-ins.ts';
 import { planLegacyStopOrderRemoval } from './earlier-versions.ts';
 import { exampleConfigText, unitFileTemplates } from './embedded/texts.ts';
 import {
@@ -110,7 +110,7 @@ export async function installMuster(
   const options = {
     record,
     oldBoot,
-    dropIns: await generateDropIns(node, context.clock),
+    dropInSteps: await planDropInSteps(await generateDropIns(node, context.clock), files),
     unitFiles,
     writesUnits: layout !== packageInstallPaths,
   };
@@ -153,7 +153,7 @@ export async function installMuster(
   ]);
   const newTriggers = triggers.filter(unit => !known.units.includes(unit));
   const first = announceTriggers(begin, newTriggers);
-  const finishing = [planDaemonReload(context), { run: () => startStopOrderUnitIfNeeded(config, context) }];
+  const finishing = [planDaemonReload(context), { run: () => completeOrders(config, context) }];
   const proof = keepsTriggers ? [] : [{ run: () => refuseLeftovers(config, context) }];
   await runInstallSteps(
     [
@@ -170,6 +170,14 @@ export async function installMuster(
     ],
     context,
   );
+}
+
+/** Call this after a reload. systemd does not tell muster's old lines from those of the site, so they may have ruled out an order. */
+async function completeOrders(config: Config, context: InstallContext): Promise<void> {
+  const dropIns = await generateDropIns(createNodeFacts(config, context), context.clock);
+  const steps = await planDropInSteps(dropIns, context.files);
+  if (steps.length > 0) await runInstallSteps([...steps, planDaemonReload(context)], context);
+  await startStopOrderUnitIfNeeded(config, context);
 }
 
 /**

@@ -7,7 +7,7 @@ import { readInstalledStopOrder } from '../../advice/file/stop-order.ts';
 import type { Config } from '../../config/config.ts';
 import { enablementSymlinkPath, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
 import { musterServiceUnit } from '../../system/muster-units.ts';
-import { generateDropInsOffline } from './drop-ins.ts';
+import { generateDropInsOffline, planDropInWrites } from './drop-ins.ts';
 import { hasLegacyStartsTarget, needsMigration, readLegacyStopOrder } from './earlier-versions.ts';
 import { addUnrecordedFiles } from './files.ts';
 import {
@@ -34,10 +34,11 @@ export async function migrateInstallation(config: Config, context: OfflineInstal
 
   const record = { ...known, complete: true, units: known.units.filter(unit => unit !== legacyStartsTarget) };
   const stopLater = new Set([...(await readLegacyStopOrder(files)), ...(await readInstalledStopOrder(files))]);
-  const dropIns = generateDropInsOffline(config, [...stopLater]);
+  // The drop-ins that only a running systemd can give stay, because a waiting boot may depend on them.
+  const dropInSteps = await planDropInWrites(generateDropInsOffline(config, [...stopLater]), files);
   const takeover = await planBootTakeover(
     config,
-    { record, dropIns, unitFiles: createOfflineUnitEnabler(context) },
+    { record, dropInSteps, unitFiles: createOfflineUnitEnabler(context) },
     context,
   );
   const [begin, end] = planInstallRecordWrites(files, record, takeover.changes, takeover.keptDisabled);

@@ -18,7 +18,6 @@ import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { enablementSymlinkPath, hasInstallEnabledDaemons } from '../../start/gate/cluster-enabled.ts';
 import { rejoinGuardUnit } from '../../start/rejoin/crash-records.ts';
-import { planDropInSteps, type GeneratedUnitDropIn } from './drop-ins.ts';
 import { isClusterDaemonTrigger, keepsLegacySandboxedUnit, planLegacyCleanup } from './earlier-versions.ts';
 import {
   clusterEnabledMarkerFile,
@@ -55,7 +54,7 @@ interface TakeoverOptions {
   readonly record: InstallRecord;
   /** Only a first installation knows this. */
   readonly oldBoot?: PreInstallBootRecord | undefined;
-  readonly dropIns: readonly GeneratedUnitDropIn[];
+  readonly dropInSteps: readonly InstallStep[];
   readonly unitFiles: UnitEnabler;
   /**
    * True if `muster install` writes the unit files itself, because there is no package. It then also replaces unit
@@ -73,7 +72,7 @@ export async function planBootTakeover(
   options: TakeoverOptions,
   context: OfflineInstallContext,
 ): Promise<BootTakeoverPlan> {
-  const { record, dropIns, unitFiles, writesUnits = false } = options;
+  const { record, dropInSteps, unitFiles, writesUnits = false } = options;
   const { files } = context;
   const isFirst = !(await hasInstallEnabledDaemons(files));
   const last = findLastClusterDaemon(config.services.map(({ unit }) => unit));
@@ -115,7 +114,7 @@ export async function planBootTakeover(
   const steps = [
     ...ownUnits.map(unit => planEnableOrDisable('enable', unit, unitFiles)),
     ...collectFileChangeSteps(written),
-    ...(await planDropInSteps(dropIns, files)),
+    ...dropInSteps,
     // If the administrator has disabled the cluster, first overwrite the drop-in with which muster 0.2.0 then kept
     // muster.service from running. muster.service must run at boot to hold back the units that the next steps enable.
     ...(isClusterDisabled ? marking : []),

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { readInstalledStopOrder } from '../../../src/advice/file/stop-order.ts';
 import { daemonsEnabledFlagPath } from '../../../src/start/gate/cluster-enabled.ts';
+import { config } from '../../advice/support/node.ts';
 import {
   changeRecord,
   earlierStopOrder,
@@ -145,4 +146,16 @@ test.each([
   await node.migrate(siteFile);
   expect(nextBoot(node)).toBe('through muster');
   expect(await readInstalledStopOrder(node.tree)).toEqual(['storage.service', 'sapinit.service']);
+});
+
+test('a move after `systemctl revert muster` keeps the drop-ins that hold the services back', async () => {
+  const node = machine({ 'db.service': { after: ['basic.target'] } });
+  const file = config('services: [corosync, pacemaker, db]');
+  node.usePackage();
+  await node.install(file);
+  const before = node.disk();
+  await node.tree.remove(daemonsEnabledFlagPath);
+  await node.migrate(file);
+  expect(node.disk()).toEqual(before);
+  expect(node.tree.text(`${unitFolder}/muster-gate.service.d/60-muster.conf`)).toContain('Before=db.service');
 });
