@@ -3,7 +3,7 @@
 # The copies in /run work without the files of muster, until the cluster has started or the node reboots.
 hand_back() {
   find_parked_list || return 0
-  park_gated_jobs 'follows wants'
+  has_bound_prerequisite || park_gated_jobs 'follows wants'
   open_gate
   if ! is_any_unit_waiting; then
     remove_stop_markers
@@ -24,12 +24,19 @@ hand_back() {
   cp "$(property muster.service FragmentPath)" "$runtime_units/muster.service"
 }
 
-# Under a running cluster, a later service may still wait for its prerequisites.
+# Parking would stop that unit, and the run would wait for it for ever. So the cluster starts instead.
+has_bound_prerequisite() {
+  bound=$(units_in "$daemons" BoundBy)
+  is_any_in_file "$(without "$(those_not_active "$bound")" "$bound")"
+}
+
 is_any_unit_waiting() {
+  # A run also waits for a later service, and without any list if somebody has started it after the boot.
+  if is_muster_starting; then return 0; fi
   [ -e "$parked" ] || return 1
   # The removal runs outside a unit, so no drop-in has set the variable.
   if has_word "$(property muster-fallback.service Environment)" MUSTER_CLUSTER=corosync.service; then cluster=corosync.service; fi
-  ! cluster_is is_active || is_muster_starting
+  ! cluster_is is_active
 }
 
 remove_handed_back() {
@@ -50,6 +57,7 @@ remove_handed_back() {
 }
 
 remove_stop_markers() {
+  keep_prerequisites_running
   rm -f "$folder/waited.$boot" "$folder/first-start.$boot"
   # A run that is still in progress would take the end of a stop marker for a stop.
   if is_run_in_progress; then return 0; fi
@@ -58,4 +66,15 @@ remove_stop_markers() {
   find "$runtime_units" \( -name '7[01]-muster.conf' -o -name zz-muster.conf \) -delete 2>/dev/null
   # The end of a stop marker starts its second one.
   for _ in first second; do with_retries systemctl stop --job-mode=ignore-dependencies "$(stop_marker_names '*')"; done
+}
+
+# A prerequisite with StopWhenUnneeded= may run only because the marker of corosync wants it.
+keep_prerequisites_running() {
+  kept=$(only "$(units_in_file)" "$(units_in "$corosync_marker" Wants)")
+  [ -n "$kept" ] && is_active "$corosync_marker" || return 0
+  for unit in $kept; do
+    mkdir -p "$runtime_units/$unit.d"
+    printf '[Unit]\nStopWhenUnneeded=no\n' >"$runtime_units/$unit.d/80-muster.conf"
+  done
+  with_retries systemctl daemon-reload
 }

@@ -1,6 +1,7 @@
 # Brings the waiting units back when the cluster starts after the boot.
 
 still_parked='(own|needs|wants|follows)( late)?( enabled)?( watched)?'
+corosync_marker='parked-by-muster@corosync.service.target'
 
 is_muster_starting() {
   [ "$(property muster.service ActiveState)" = activating ]
@@ -135,7 +136,6 @@ finish_unparking() {
 
 # A run does this itself. src/start/gate/parking/stop-when-unneeded.ts explains the marker.
 allow_stop_when_unneeded() {
-  corosync_marker='parked-by-muster@corosync.service.target'
   [ -d "$runtime_units/$corosync_marker.d" ] && ! is_anybody_requesting || return 0
   is_any_in_file "$(units_in "$corosync_marker" Wants)" || with_retries stop_alone "$corosync_marker"
 }

@@ -6,13 +6,14 @@
 import { goodStartRecordPath } from '../../advice/next-boot/last-start/good-start-record.ts';
 import { clusterDaemonUnits, corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import { lastValidConfigPath } from '../../config/load/last-valid-copy.ts';
+import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { daemonsEnabledFlagPath, legacyStartsTarget } from '../../start/gate/cluster-enabled.ts';
 import { removeLoginMessage } from '../../start/gate/login-message.ts';
 import { readParkedUnits, readUnitsThatWaited } from '../../start/gate/parking/parked-list.ts';
 import { stopMarkerName } from '../../start/gate/stops/stop-markers.ts';
 import { rejoinGuardFileNames, rejoinGuardFolder } from '../../start/rejoin/crash-records.ts';
-import { gateUnit, installRecordPath } from '../../system/muster-units.ts';
+import { gateUnit, installRecordPath, musterServiceUnit } from '../../system/muster-units.ts';
 import type { FileSystemPort } from '../../system/ports.ts';
 import { isUp, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { planDropInSteps } from '../install/drop-ins.ts';
@@ -29,7 +30,7 @@ import {
   readInstallRecord,
   runInstallSteps,
 } from '../install/steps/steps.ts';
-import { createOnlineUnitEnabler, planEnableOrDisable } from '../install/steps/unit-files.ts';
+import { createOnlineUnitEnabler, planEnableOrDisable, type UnitEnabler } from '../install/steps/unit-files.ts';
 import { isClusterOrPcsdUnit } from '../install/takeover.ts';
 
 /**
@@ -43,12 +44,11 @@ export async function uninstallMuster(context: InstallContext): Promise<boolean>
 
   const known = await readInstallRecord(files);
   const record = await addUnrecordedFiles(known ?? emptyInstallRecord, files);
-  const own = (await readUnits(musterUnitsToEnable.toReversed())).filter(
-    ({ unitFileState }) => unitFileState === 'enabled',
-  );
+  const own = await readUnits(musterUnitsToEnable.toReversed());
+  const disabling = await flatMapAsync(own, unit => planDisabling(unit, unitFiles, files));
   const earlier = await planLegacyCleanup(record, unitFiles, context);
   const generated = await planDropInSteps([], files);
-  if (!known && own.length + record.files.length + earlier.removals.length + generated.length === 0) {
+  if (!known && disabling.length + record.files.length + earlier.removals.length + generated.length === 0) {
     printProgress(`nothing to do, because muster is not installed (there is no ${installRecordPath})`);
     return true;
   }
@@ -72,7 +72,7 @@ export async function uninstallMuster(context: InstallContext): Promise<boolean>
     ...collectFileChangeSteps(earlier.removals),
     ...earlier.relinking.filter(({ unit }) => toRelink.includes(unit)),
     ...toEnable.map(unit => planEnableOrDisable('enable', unit, unitFiles)),
-    ...own.map(({ name }) => planEnableOrDisable('disable', name, unitFiles)),
+    ...disabling,
     ...earlier.unlinking,
     { run: () => removeRunRecords(files) },
     { run: () => removeLoginMessage(context) },
@@ -103,15 +103,39 @@ export async function uninstallMuster(context: InstallContext): Promise<boolean>
   return missing.length === 0;
 }
 
+async function planDisabling(
+  { name, loadState, unitFileState }: UnitFacts,
+  unitFiles: UnitEnabler,
+  files: FileSystemPort,
+): Promise<InstallStep[]> {
+  if (unitFileState === 'enabled') return [planEnableOrDisable('disable', name, unitFiles)];
+  if (loadState !== 'masked') return [];
+
+  // `systemctl disable` ignores a masked unit, and its links would take effect again after an unmask.
+  const { unitFolder } = manualInstallPaths;
+  const folders = ((await files.list(unitFolder)) ?? []).filter(folder => folder.endsWith('.wants'));
+  return flatMapAsync(folders, async (folder): Promise<InstallStep[]> => {
+    const link = `${unitFolder}/${folder}/${name}`;
+    if ((await files.entry(link)) === undefined) return [];
+    const run = async (): Promise<void> => {
+      await files.remove(link);
+      await files.removeFolder(`${unitFolder}/${folder}`);
+    };
+    return [{ change: { verb: 'remove', object: link }, run }];
+  });
+}
+
 /**
  * Parks the jobs of a boot that still waits, before the gate's file goes. The script also leaves in /run what starts the
  * parked units with the cluster. Its failure must not prevent the removal.
  */
 async function handBackParkedUnits({ files, systemd, commands, program }: InstallContext): Promise<void> {
-  const [gate, parked] = await Promise.all([systemd.unit(gateUnit), readParkedUnits({ files, systemd })]);
+  const [gate, service] = await systemd.list([gateUnit, musterServiceUnit]);
+  const isWaiting = gate?.job !== undefined || service?.activeState === 'activating';
+  const parked = await readParkedUnits({ files, systemd });
   const waited = await readUnitsThatWaited({ files, systemd });
   const markers = (await systemd.list(clusterDaemonUnits.map(stopMarkerName))).filter(isUp);
-  if (gate.job === undefined && parked.length + waited.length + markers.length === 0) return;
+  if (!isWaiting && parked.length + waited.length + markers.length === 0) return;
   const { fallback } = await detectInstallPaths(files, program);
   await commands.run(['sh', fallback, 'hand-back'], { timeout: 120_000, signal: new AbortController().signal });
 }

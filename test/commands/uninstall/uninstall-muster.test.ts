@@ -34,6 +34,17 @@ test('puts back exactly what was there, the gate first, and starts nothing', asy
   ]);
 });
 
+test('removes the links of a masked unit, which systemd would leave', async () => {
+  const node = machine();
+  node.usePackage();
+  await node.install(plain);
+  const { unit } = node.systemd;
+  const masked = { loadState: 'masked', unitFileState: 'masked' } as const;
+  node.systemd.unit = async name => ({ ...(await unit(name)), ...(name === 'muster.service' && masked) });
+  expect(await node.uninstall()).toContain(`remove ${unitFolder}/multi-user.target.wants/muster.service`);
+  expect(node.enabledUnits()).toEqual(distribution);
+});
+
 test('says so if the next boot starts no cluster', async () => {
   const node = machine();
   await node.install(plain);

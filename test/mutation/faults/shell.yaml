@@ -103,5 +103,5 @@ units/muster-fallback/hand-back.sh:
   shell-removal-starts-cluster:
     test: test/units/muster-fallback/hand-back.test.ts
     means: the removal of muster starts a waiting cluster without its prerequisites
-    code: find_parked_list || return 0 park_gated_jobs
-    becomes: find_parked_list || return 0
+    code: has_bound_prerequisite || park_gated_jobs
+    becomes: ':'

@@ -1,7 +1,8 @@
 /** The removal of muster starts nothing early, and the parked units still start with the cluster. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { clusterDaemonUnits, corosync } from '../../../src/cluster/unit-names.ts';
+import { clusterDaemonUnits, corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import { stopMarkerName } from '../../../src/start/gate/stops/stop-markers.ts';
 import {
   catchUpUnit,
   fallbackUnit,
@@ -22,6 +23,7 @@ import {
   opening,
   parkedNode,
   queued,
+  sysinitId,
   waitingNode,
   wantedTarget,
 } from './support/scenes.ts';
@@ -118,6 +120,7 @@ test('the drop-ins for the stop markers are removed, even if no list names their
 test.each<[string, (node: Machine) => void]>([
   ['the cluster', () => undefined],
   ['a later service', clusterRuns],
+  ['the cluster after the boot', node => node.remove(listPath)],
 ])('a run that waits for %s keeps its unit file until it has ended', (_, prepare) => {
   const node = parkedNode();
   prepare(node);
@@ -139,4 +142,27 @@ test('the stop markers outlast the fallback, which may still have to start a ser
   node.set(fallbackUnit, active);
   node.at(20, () => node.set(fallbackUnit, { ActiveState: 'failed' }));
   expect(startCopy(node, catchUpUnit)?.at).toBe(20);
+});
+
+test.for([
+  ['active', true],
+  ['inactive', false],
+] as const)('a prerequisite that is bound to pacemaker and %s decides whether the jobs stay', ([ActiveState, stay]) => {
+  const node = waitingNode();
+  node.write(`/run/muster/in-file.${sysinitId}`, 'store.service\n');
+  node.set('store.service', { ActiveState });
+  node.set(pacemaker, { BoundBy: 'store.service' });
+  const { orders } = handBack(node);
+  expect(orders).toContain(opening);
+  expect(orders.some(order => order.includes(pacemaker))).toBe(!stay);
+});
+
+test('a prerequisite that only the marker of corosync wants no longer stops when it is unneeded', () => {
+  const node = parkedNode();
+  clusterRuns(node);
+  node.write(`/run/muster/in-file.${sysinitId}`, 'store.service\n');
+  node.set(stopMarkerName(corosync), { ...active, Wants: 'store.service other.service' });
+  expect(handBack(node).orders.slice(1, 3)).toEqual(['daemon-reload', expect.stringContaining('parked-by-muster@*')]);
+  const dropIns = ['store', 'other'].map(name => node.read(`${runtimeUnits}/${name}.service.d/80-muster.conf`));
+  expect(dropIns).toEqual(['[Unit]\nStopWhenUnneeded=no\n', undefined]);
 });

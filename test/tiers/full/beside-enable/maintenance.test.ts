@@ -71,6 +71,27 @@ const removal: Life = {
   ],
 };
 
+const removalInSecondWait: Life = {
+  ...onDummies,
+  title: 'muster uninstall in a wait after the boot',
+  events: [
+    {
+      title: 'leaves the run its time, and nothing in /run after it',
+      steps: [
+        boot,
+        'systemctl stop pacemaker corosync muster || true; rm /srv/san',
+        withEnable('systemctl start pacemaker'),
+        withMuster('systemctl start --no-block muster'),
+        withMuster(until('systemctl show -P StatusText muster | grep -q "waiting.*san"')),
+        withMuster('muster uninstall; [ "$(systemctl show -P TimeoutStartUSec muster)" = 1h ]'),
+        sanReturns,
+        withMuster(until('[ ! -e /run/systemd/system/muster.service ]')),
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const untilRestarts = (count: number): Step =>
   withMuster(until(`[ "$(systemctl show -P NRestarts muster)" -ge ${count} ]`));
 
@@ -181,4 +202,4 @@ const isolate: Life = {
   ],
 };
 
-compareBesideEnable([rescue, isolate, upgrade, removal, crashLoop, attaches]);
+compareBesideEnable([rescue, isolate, upgrade, removal, removalInSecondWait, crashLoop, attaches]);

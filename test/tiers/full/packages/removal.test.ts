@@ -108,6 +108,17 @@ describe('the .deb', () => {
     expect(await settings()).toEqual(before);
   });
 
+  it('goes with all its links while its units are masked', async () => {
+    const before = await settings();
+    const masked = ['muster.service', 'muster-gate.service', 'muster-guard.service'];
+    await run(...dpkg.install(deb));
+    await run(program, 'install');
+    await node.systemctl('mask', ...masked);
+    await run(...dpkg.remove);
+    await node.systemctl('unmask', ...masked);
+    expect(await settings()).toEqual(before);
+  });
+
   it('changes only the chroot, also if that has the /run of the system around it', async () => {
     const before = await settings();
     await run(...dpkg.install(deb));

@@ -20,6 +20,8 @@ import { expectStartsAfter, it, provideData, untilMusterWaits } from '../../node
 const store = 'store.service';
 const storeFile = `/etc/systemd/system/${store}`;
 const runs = '[Service]\nExecStart=/bin/sleep infinity\n';
+const untilCopiesAreGone =
+  'while [ -e /run/muster/muster-fallback ] || systemctl is-active muster-catch-up | grep activating; do sleep 0.2; done';
 
 async function bootWith(node: LabNode, { fields }: Phase, entry = store): Promise<void> {
   await deploy(node, {
@@ -113,10 +115,49 @@ describe('a service that depends on the parked cluster', () => {
     await node.waitForUnit(store, 'inactive');
   });
 
-  it.concurrent('keeps its port open beyond bootWait if it has BindsTo=', async ({ node }) => {
+  it.concurrent.for(phases)(
+    'keeps running with StopWhenUnneeded= after `muster uninstall` $when',
+    async (phase, { node }) => {
+      await node.write(storeFile, `[Unit]\nStopWhenUnneeded=yes\n${runs}`);
+      await bootWith(node, phase, '{ unit: store, start: true }');
+      await phase.reach(node);
+      await node.execChecked(['muster', 'uninstall']);
+      await provideData(node);
+      await node.waitForUnit('pacemaker.service');
+      await node.execChecked(['sh', '-c', untilCopiesAreGone]);
+      await expectStoreOutlastsReload(node);
+    },
+  );
+
+  it.concurrent('keeps running with StopWhenUnneeded= after `muster uninstall` under the cluster', async ({ node }) => {
+    await node.write(storeFile, `[Unit]\nStopWhenUnneeded=yes\n${runs}`);
+    await provideData(node);
+    await bootWith(node, bootWaits, '{ unit: store, start: true }');
+    await expectReady(node);
+    await node.execChecked(['muster', 'uninstall']);
+    await expectStoreOutlastsReload(node);
+  });
+
+  async function expectStoreOutlastsReload(node: LabNode): Promise<void> {
+    await node.systemctl('daemon-reload');
+    expect([(await node.unit(store)).activeState, await countStarts(node, store)]).toEqual(['active', 1]);
+  }
+
+  async function waitBesideBoundPort(node: LabNode): Promise<void> {
     await addUnit(node, store, '[Unit]\nBindsTo=pacemaker.service\n[Service]\nExecStart=/bin/nc -lk 127.0.0.1 7000\n');
     await bootWith(node, bootHasEnded, '{ all: [{ unit: store }, { tcp: "127.0.0.1:7000" }] }');
     await bootWaits.reach(node);
+  }
+
+  it.concurrent('keeps running with BindsTo= after `muster uninstall`, which starts the cluster', async ({ node }) => {
+    await waitBesideBoundPort(node);
+    await node.execChecked(['muster', 'uninstall']);
+    await expectStoreOutlastsReload(node);
+    await node.waitForUnit('pacemaker.service');
+  });
+
+  it.concurrent('keeps its port open beyond bootWait if it has BindsTo=', async ({ node }) => {
+    await waitBesideBoundPort(node);
     await node.systemctl('daemon-reload');
     await expectClusterWaits(node);
     await provideData(node);
