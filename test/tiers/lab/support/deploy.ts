@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNodeFacts, type NodeFactsPorts } from '../../../../src/advice/checks/node-facts.ts';
 import { corosync } from '../../../../src/cluster/unit-names.ts';
-import { generateDropIns } from '../../../../src/commands/install/drop-ins.ts';
+import { generateDropIns, planDropInSteps } from '../../../../src/commands/install/drop-ins.ts';
 import { unitFileTemplates, unitShellScripts } from '../../../../src/commands/install/embedded/texts.ts';
 import {
   configPath,
@@ -50,7 +50,8 @@ export async function installAtBoot(node: LabNode): Promise<void> {
     createNodeFacts(config, { files: context.files, systemd: ordinaryUnitsOf(node) }),
     systemClock,
   );
-  const options = { record: emptyInstallRecord, dropIns, unitFiles: createOfflineUnitEnabler(context) };
+  const dropInSteps = await planDropInSteps(dropIns, context.files);
+  const options = { record: emptyInstallRecord, dropInSteps, unitFiles: createOfflineUnitEnabler(context) };
   const { steps, changes } = await planBootTakeover(config, options, context);
   const [, end] = planInstallRecordWrites(context.files, emptyInstallRecord, changes);
   await runInstallSteps([...steps, end], context);
