@@ -22,7 +22,11 @@ dropped_wants() { # UNITS_THAT_ARE_DOWN
   all_listed=$(listed_with '.*')
   unlisted=$(without "$all_listed" "$1")
   listed_rivals=$(only "$all_listed" "$(conflicting_units "$unlisted")")
-  for loser in $(only "$(conflicting_units "$listed_rivals")" "$unlisted"); do
+  losers=$(only "$(conflicting_units "$listed_rivals")" "$unlisted")
+  for loser in $(without "$losers" "$(with_running_conflict "$unlisted")"); do
+    if has_not_run "$loser"; then losers="$losers $loser"; fi
+  done
+  for loser in $losers; do
     stopping_too=$(reach "$loser" "$passes_stop_to")
     if [ -z "$(only "$all_listed" "$stopping_too")" ] && is_stop_harmless "$loser"; then printf '%s\n' "$stopping_too"; fi
   done

@@ -51,11 +51,23 @@ find_stops() {
   dropped=$(dropped_wants "$down")
   origins=$(with_stopped_marker "$(without "$dropped" "$down")")
   origins=$(without "$(parts_stopped_with_cluster "$origins")" "$origins")
-  origins="$origins $displaced $(with_running_conflict "$down")"
-  stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down)")
+  in_conflict=$(with_running_conflict "$down")
+  idle=$(without "$origins $(listed_with '.*') $(units_that_waited)" "$in_conflict")
+  origins="$origins $displaced $(without "$idle" "$in_conflict")"
+  stopped=$(without "$indispensable" "$(reach "$origins" "$passes_stop_to" those_down) $(units_needing "$idle")")
   pulling=$(reach "$stopped" "$pulled_in_by" those_not_active)
   pulling="$pulling $(reach "$(queued_daemons_wanting "$pulling")" "$pulled_in_by" those_not_active)"
   pulling=$(without "$indispensable $daemons $stopped" "$pulling")
+}
+
+# Prints the units and those that could start only with them. src/start/gate/stops/idle-conflicts.ts explains the rule.
+units_needing() { # IDLE_UNITS
+  for idle_unit in $1; do
+    printf '%s\n' "$idle_unit"
+    read_facts "$(show_each "$fact_names" "$idle_unit")"
+    if is_in_this_boot "$condition_at" && ! has_failed; then continue; fi
+    reach "$idle_unit" RequiredBy,BoundBy,RequisiteOf those_down
+  done
 }
 
 with_running_conflict() { # UNITS

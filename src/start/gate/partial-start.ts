@@ -2,13 +2,12 @@
 import type { Config } from '../../config/config.ts';
 import { timedOut, withTimeout } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { isUp, type JobRequestResult, type UnitFacts } from '../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting, type JobRequestResult, type UnitFacts } from '../../system/systemd/systemd.ts';
 import { listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { requestUnitStart } from '../services/start-job.ts';
 import { runWithManualStartAllowed } from './parking/manual-start.ts';
 import { findFinishedOneshots, isStartJobDone } from './parking/unit-results.ts';
 import { planPartialStart, type PartialStartPlan, type PlannedRequest } from './partial-start-plan.ts';
-import { isUpOrStarting } from './stops/stopped-units.ts';
 
 /** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
 const maxUnits = 500;

@@ -9,6 +9,7 @@ import {
   isInactive,
   isInactiveWithoutJob,
   isUp,
+  isUpOrStarting,
   type Systemd,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
@@ -17,7 +18,6 @@ import { isBootRun, listServiceUnits, type RunContext } from '../context/run-con
 import { notQuorateExitCode, runQuorumTool } from '../daemons/corosync.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
-import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import type { ActiveRun } from '../run/begin-run.ts';
 import type { RunEnding } from '../run/ending.ts';
 import {

@@ -2,10 +2,15 @@
  * The request for the unit of a prerequisite runs its finished oneshots again. That helps if one has run too early, as a
  * scan before its SAN. But a second run may fail, and then costs each unit that requires the oneshot its start.
  */
-import { hasQueuedStartJob, isUp, listUnitsThatStart, type UnitFacts } from '../../system/systemd/systemd.ts';
+import {
+  hasQueuedStartJob,
+  isUp,
+  isUpOrStarting,
+  listUnitsThatStart,
+  type UnitFacts,
+} from '../../system/systemd/systemd.ts';
 import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
 import { listConflictingUnits } from '../gate/stops/conflicting-unit.ts';
-import { isUpOrStarting } from '../gate/stops/stopped-units.ts';
 import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import { findBeginOfStart, findRecentDependencies, type RecentDependency } from '../services/recent-oneshots.ts';
 

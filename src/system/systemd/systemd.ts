@@ -282,3 +282,8 @@ export function listUnitsThatStart({ wantedBy, requiredBy, boundBy, upheldBy, tr
 export function listActivatingSockets({ triggeredBy }: UnitFacts): string[] {
   return triggeredBy.filter(unit => unit.endsWith('.socket')).toSorted((first, second) => first.length - second.length);
 }
+
+export function isUpOrStarting(unit: UnitState): boolean {
+  if (hasEffectiveJob(unit)) return hasQueuedStartJob(unit);
+  return isUp(unit) || unit.activeState === 'activating';
+}

@@ -29,6 +29,7 @@ const failedAt = (conditionAt: number): Facts => ({ ...ended, activeState: 'fail
 const stopOf = (unit: string, activeExitAt = 20): Units => ({ [stopMarkerName(unit)]: { activeExitAt } });
 const downBetween = (activeExitAt: number, activeEnterAt: number): Facts => ({ ...up, activeExitAt, activeEnterAt });
 const needsDb: Facts = { ...wanted, requires: [db] };
+const dbIsDisplaced: Units = { [disk]: { ...up, conflicts: [db] } };
 const needsCluster: Facts = { ...wanted, requires: [pacemaker] };
 const clusterStop: Units = { ...stopOf(app), [musterWaitingTarget]: { activeExitAt: 19 } };
 const needsCorosync: Facts = { ...wanted, requires: [corosync] };
@@ -85,7 +86,26 @@ const parked: readonly Case[] = [
   ['wants a stopped unit, and lacks a requirement', 'stays down', { wants: [db], requires: [disk] }, stopOf(db)],
   ['conflicts with a running unit', 'stays down', { conflicts: [db] }, { [db]: up }],
   ['conflicts with an inactive unit', 'starts', { conflicts: [db] }],
-  ['requires a unit that a running one conflicts with', 'stays down', needsDb, { [disk]: { ...up, conflicts: [db] } }],
+  ['requires a unit that a running one conflicts with', 'stays down', needsDb, dbIsDisplaced],
+  ['is part of an idle unit that a running one conflicts with', 'starts', { partOf: [db] }, dbIsDisplaced],
+  [
+    'is part of a unit that a conflict has stopped',
+    'stays down',
+    { partOf: [db] },
+    { ...dbIsDisplaced, ...stopOf(db) },
+  ],
+  [
+    'requires a finished oneshot that a running unit conflicts with',
+    'starts alone',
+    needsDb,
+    { ...dbIsDisplaced, [db]: { ...ended, isOneshot: true, conditionResult: true } },
+  ],
+  [
+    'requires a failed unit that a running one conflicts with',
+    'stays down',
+    needsDb,
+    { ...dbIsDisplaced, [db]: failedAt(5) },
+  ],
 ];
 
 const queued: readonly Case[] = [

@@ -5,7 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Config } from '../../../config/config.ts';
 import { logError } from '../../../lib/debug-log.ts';
-import { SystemdError } from '../../../system/systemd/systemd.ts';
+import { isUpOrStarting, SystemdError } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import type { RunContext } from '../../context/run-context.ts';
 import { isStartedByMusterAtBoot } from '../queued-units.ts';
@@ -18,7 +18,6 @@ import {
   readUnitsWithStopMarker,
   writeStopMarkerDropIns,
 } from '../stops/stop-markers.ts';
-import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { listServicesById, recordUnitIdsOfFile } from '../unit-ids.ts';
 import { preventOneshotRerun } from './finished-oneshots.ts';
 import { writeOrderDropIns } from './order-drop-ins.ts';

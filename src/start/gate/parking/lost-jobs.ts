@@ -7,6 +7,7 @@ import {
   isInactive,
   isInactiveWithoutJob,
   isUp,
+  isUpOrStarting,
   isUpWithoutJob,
   listUnitsThatStart,
   type UnitFacts,
@@ -20,7 +21,6 @@ import {
 import { listConfiguredDaemons, type RunContext } from '../../context/run-context.ts';
 import { isSiteUnit, type WaitingJobGraph } from '../job-graph.ts';
 import { stopMarkerName } from '../stops/stop-markers.ts';
-import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { listServicesById } from '../unit-ids.ts';
 import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
 

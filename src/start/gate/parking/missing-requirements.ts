@@ -1,6 +1,5 @@
 /** A request that pulls nothing in starts a unit even without the units that it requires. So muster looks for those itself. */
-import type { Systemd, UnitFacts } from '../../../system/systemd/systemd.ts';
-import { isUpOrStarting } from '../stops/stopped-units.ts';
+import { isUpOrStarting, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { hasUnitFailed, isFinishedOneshot } from './unit-results.ts';
 
 interface OtherStarts {

@@ -6,10 +6,16 @@ import { settleAllLoggingErrors, withTimeout } from '../../../lib/async.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { hasEffectiveJob, listUnitsThatStart, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  hasEffectiveJob,
+  isUpOrStarting,
+  listUnitsThatStart,
+  type Systemd,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
 import { restoreLostOrders } from '../lost-orders.ts';
 import { startAndRepeatCrossedStops } from '../stops/crossed-stops.ts';
-import { createStopReader, findDeliberatelyStoppedUnits, isUpOrStarting } from '../stops/stopped-units.ts';
+import { createStopReader, findDeliberatelyStoppedUnits } from '../stops/stopped-units.ts';
 import { runWithFinishedOneshotsSkipped } from './finished-oneshots.ts';
 import { retryAsDependency, runWithManualStartAllowed } from './manual-start.ts';
 import { areRequirementsMet, listWithMissingRequirements } from './missing-requirements.ts';

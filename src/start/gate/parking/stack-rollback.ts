@@ -5,7 +5,7 @@
 import { getResourceManagerUnit } from '../../../cluster/unit-names.ts';
 import { untilAborted } from '../../../lib/async.ts';
 import { logError } from '../../../lib/debug-log.ts';
-import { isUp, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -17,7 +17,7 @@ import type { GateMonitor } from '../gate-monitor.ts';
 import { isManagerRequested } from '../stops/daemon-changes.ts';
 import { resumeFallback } from '../stops/last-start.ts';
 import { isWatchable } from '../stops/stop-markers.ts';
-import { isUpOrStarting, tieToCluster } from '../stops/stopped-units.ts';
+import { tieToCluster } from '../stops/stopped-units.ts';
 import { getServiceId, listServicesById } from '../unit-ids.ts';
 import type { LateStartPreparer } from './late-start-preparer.ts';
 import { mergeParkedLists, readRollbackList, writeRollbackList, type ParkedUnit } from './parked-list.ts';

@@ -4,10 +4,15 @@ import { logError } from '../../../lib/debug-log.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import type { Ports } from '../../../system/ports.ts';
 import { isInThisBoot } from '../../../system/systemd/earlier-boots.ts';
-import { hasQueuedStartJob, isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  hasQueuedStartJob,
+  isUp,
+  isUpOrStarting,
+  type Systemd,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { bootTargetPattern } from '../job-graph.ts';
-import { isUpOrStarting } from '../stops/stopped-units.ts';
 import { readParkedUnits, resolvePerBootPath, type ParkedUnit } from './parked-list.ts';
 import { hasUnitFailed } from './unit-results.ts';
 

@@ -5,7 +5,7 @@
 import { clusterDaemonUnits, sbdUnits } from '../../../cluster/unit-names.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting } from '../../../system/systemd/systemd.ts';
 import type { WaitingJobGraph } from '../job-graph.ts';
 import { readUnitsAfterBootTargets, toListEntry, type UnitQueuedBehindGate } from '../queued-units.ts';
 import { mayBeBoundUnit, parkStoppedBoundUnits } from '../stops/bound-units.ts';
@@ -18,12 +18,7 @@ import {
   removeStopMarkers,
   startStopMarker,
 } from '../stops/stop-markers.ts';
-import {
-  isUpOrStarting,
-  parkUnitsThatLostTheirJob,
-  parkUnrequestedUnits,
-  restoreStopMarker,
-} from '../stops/stopped-units.ts';
+import { parkUnitsThatLostTheirJob, parkUnrequestedUnits, restoreStopMarker } from '../stops/stopped-units.ts';
 import { readUnitsBeingParked, settleStopsDuringParking } from '../stops/stops-during-parking.ts';
 import type { TargetOrders } from './target-orders.ts';
 import { findRunningBoundUnits } from './park-jobs.ts';

@@ -6,18 +6,12 @@
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { gateUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
-import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader } from '../../../system/systemd/unit-graph.ts';
 import { isUnitName } from '../../../system/systemd/unit-name.ts';
 import { isIndispensable, type ParkedUnit } from '../parking/parked-list.ts';
 import { bindsToMarkerName, findUpstreamStopMarkers, readUnitsWithStopMarker, stopMarkerName } from './stop-markers.ts';
-import {
-  findTargetsDownAt,
-  isUpOrStarting,
-  restoreStopMarker,
-  wasStopOnlyPropagated,
-  wasUnitStoppedAgain,
-} from './stopped-units.ts';
+import { findTargetsDownAt, restoreStopMarker, wasStopOnlyPropagated, wasUnitStoppedAgain } from './stopped-units.ts';
 
 type BoundPorts = Pick<Ports, 'files' | 'systemd'>;
 

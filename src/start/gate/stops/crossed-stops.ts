@@ -2,9 +2,8 @@
  * A request overrules a stop whose signal is still on its way, so muster repeats that stop.
  * units/muster-fallback/crossed-stops.sh does the same.
  */
-import { isUp, type Systemd } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting, type Systemd } from '../../../system/systemd/systemd.ts';
 import { findUnitsWithStoppedMarker } from './stop-markers.ts';
-import { isUpOrStarting } from './stopped-units.ts';
 
 interface UnitsAtRisk {
   /** The units with a stop marker that nobody had stopped at the last check. */

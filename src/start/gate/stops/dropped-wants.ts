@@ -1,10 +1,10 @@
 /**
  * systemd drops a wanted unit from the boot if a unit with a job conflicts with it. A late request must leave it out too,
- * or the waiting unit would stay down for that conflict. units/muster-fallback/stopped-wants.sh has the rule too.
+ * or it would displace that unit or run beside it. units/muster-fallback/stopped-wants.sh has the rule too.
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { flatMapAsync } from '../../../lib/flat-map-async.ts';
-import { isInactiveWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isInactiveWithoutJob, isUpOrStarting, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -13,20 +13,26 @@ import {
 import type { ParkedUnit } from '../parking/parked-list.ts';
 
 /**
- * Returns those of the units that conflict with a listed unit, and the units that stop with them. A request leaves them
- * out by a conflict, which acts like a stop. So none of them may run or wait.
+ * Returns those of the units that have lost a conflict, and the units that stop with them. A request leaves them out by
+ * a conflict, which acts like a stop. So none of them may run, wait, or be among the `spared` units.
  */
 export async function findDroppedWants(
   units: readonly UnitFacts[],
   listed: readonly ParkedUnit[],
   systemd: Systemd,
+  spared: readonly string[] = [],
 ): Promise<string[]> {
   const isListed = (name: string): boolean => listed.some(({ unit }) => unit === name);
   const readUnit = createCachedUnitReader(systemd);
-  const inConflict = units.filter(({ conflicts, conflictedBy }) => [...conflicts, ...conflictedBy].some(isListed));
-  return flatMapAsync(inConflict, async ({ name }) => {
-    const reached = [...(await findReachableUnits([name], readUnit, listUnitsStoppedWith))];
-    if (reached.some(unit => isListed(unit) || clusterDaemonUnits.includes(unit))) return [];
+  const hasLostConflict = async ({ conflicts, conflictedBy, conditionAt }: UnitFacts): Promise<boolean> => {
+    const rivals = [...conflicts, ...conflictedBy].filter(name => name !== 'shutdown.target');
+    if (rivals.some(isListed)) return true;
+    return conditionAt === 0 && rivals.length > 0 && (await systemd.list(rivals)).some(isUpOrStarting);
+  };
+  return flatMapAsync(units, async unit => {
+    if (!(await hasLostConflict(unit))) return [];
+    const reached = [...(await findReachableUnits([unit.name], readUnit, listUnitsStoppedWith))];
+    if (reached.some(name => isListed(name) || [...clusterDaemonUnits, ...spared].includes(name))) return [];
     return (await systemd.list(reached)).every(isInactiveWithoutJob) ? reached : [];
   });
 }

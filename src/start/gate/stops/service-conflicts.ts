@@ -4,7 +4,13 @@
  */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isInactiveWithoutJob, isUpWithoutJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import {
+  isInactiveWithoutJob,
+  isUpOrStarting,
+  isUpWithoutJob,
+  type Systemd,
+  type UnitFacts,
+} from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import { isIndispensable, readParkedUnits } from '../parking/parked-list.ts';
@@ -14,7 +20,6 @@ import { listConflictingUnits } from './conflicting-unit.ts';
 import { findLastStartByHand } from './last-start.ts';
 import { findUnitsWhoseStopHarmsRun } from './overruled-units.ts';
 import { listUnitsStartedWith } from './stop-markers.ts';
-import { isUpOrStarting } from './stopped-units.ts';
 
 interface Conflict {
   readonly starting: UnitFacts;

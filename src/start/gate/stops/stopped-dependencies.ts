@@ -2,15 +2,16 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { hasReturnedFromRescue } from '../../../system/systemd/earlier-boots.ts';
-import { hasQueuedStartJob, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { hasQueuedStartJob, isUpOrStarting, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, type RunContext } from '../../context/run-context.ts';
 import { mergeParkedLists, readParkedUnits, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
 import { hasUnitFailed } from '../parking/unit-results.ts';
 import { listRequirementsStartedWith } from './service-conflicts.ts';
-import { getServiceId, listDispensableServices, readUnitIdsOfFile } from '../unit-ids.ts';
+import { getServiceId, listDispensableServices, listServicesById, readUnitIdsOfFile } from '../unit-ids.ts';
 import { findUnitsOfOwnStart, listConflictingUnits } from './conflicting-unit.ts';
 import { findDroppedWants } from './dropped-wants.ts';
+import { needsIdleUnit } from './idle-conflicts.ts';
 import { findLastStartOfMuster, wasStartedByHand } from './last-start.ts';
 import {
   findUnitsWithStoppedMarker,
@@ -21,7 +22,7 @@ import {
   stopMarkerName,
 } from './stop-markers.ts';
 import { isDownByRequest } from './stopped-requirement.ts';
-import { isUpOrStarting, wasStopOnlyPropagated, wasStoppedWithCluster } from './stopped-units.ts';
+import { wasStopOnlyPropagated, wasStoppedWithCluster } from './stopped-units.ts';
 import { findUnmarkedStops } from './unmarked-stops.ts';
 
 interface Stop {
@@ -30,6 +31,8 @@ interface Stop {
   readonly conflicting?: string;
   /** True if the unit has no stop marker, so that systemd itself may have stopped it. */
   readonly isPresumed?: true;
+  /** True if the conflict has found the unit down, although it did not wait. */
+  readonly isIdle?: boolean;
 }
 
 interface StoppedDependencies {
@@ -167,13 +170,15 @@ export async function findStopsAmong(
     if (!marked.includes(name) && !facts.stopWhenUnneeded) unstopped.push(name);
     if (isUpOrStarting(facts)) continue;
     const conflicting = await findStartedConflictingUnit(facts, records.lastStartAt, context);
-    if (conflicting !== undefined) stops.push({ unit: name, conflicting });
+    const isIdle = !marked.includes(name) && !records.entries.some(({ unit }) => unit === name);
+    if (conflicting !== undefined) stops.push({ unit: name, conflicting, isIdle });
     else if (marked.includes(name) && (await isStoppedByRequest(facts, records, context))) stops.push({ unit: name });
     else otherDown.push(facts);
   }
   // A service of the file may want a unit that runs only until the daemons start.
   const rivals = (await readParkedUnits(context.ports)).filter(({ unit }) => !clusterDaemonUnits.includes(unit));
-  const dropped = await findDroppedWants(otherDown, rivals, systemd);
+  const spared = [...records.entries, ...listServicesById(context)].map(({ unit }) => unit);
+  const dropped = await findDroppedWants(otherDown, rivals, systemd, spared);
   return { stops: [...stops, ...dropped.map(unit => ({ unit }))], unstopped };
 }
 
@@ -186,7 +191,10 @@ async function findEffectsOfStops(
   const readUnit = createCachedUnitReader(systemd);
   const findStop = async (root: string): Promise<Stop | undefined> => {
     const reached = await findReachableUnits([root], readUnit, listStopSourcesIfDown);
-    return stops.find(({ unit }) => reached.has(unit));
+    for (const stop of stops.filter(({ unit }) => reached.has(unit))) {
+      if (!stop.isIdle || (await needsIdleUnit(root, stop.unit, readUnit))) return stop;
+    }
+    return undefined;
   };
   const omitted: string[] = [];
   for (const other of await findReachableUnits([service], readUnit, listUnitsStartedWith)) {

@@ -5,7 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { startRequestedTarget } from '../../../system/muster-units.ts';
-import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -24,7 +24,6 @@ import {
   readUnitsWithStopMarker,
   stopMarkerName,
 } from './stop-markers.ts';
-import { isUpOrStarting } from './stopped-units.ts';
 
 /** A busy systemd may pass on the loss of a device this much later. */
 export const maxPropagationMs: Milliseconds = 10_000;

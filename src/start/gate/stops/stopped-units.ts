@@ -7,14 +7,13 @@ import type { Milliseconds } from '../../../lib/duration.ts';
 import { gateUnit, musterWaitingTarget, startRequestedTarget, unparkUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
 import {
-  hasEffectiveJob,
   hasQueuedStartJob,
   isUp,
+  isUpOrStarting,
   isUpWithoutJob,
   type Systemd,
   type UnitDetails,
   type UnitFacts,
-  type UnitState,
 } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
@@ -25,6 +24,7 @@ import { isUnitName } from '../../../system/systemd/unit-name.ts';
 import { isIndispensable, readUnitsThatWaited, type ParkedUnit } from '../parking/parked-list.ts';
 import { sameStopWindowMs } from './dead-requirement.ts';
 import { findDroppedWants } from './dropped-wants.ts';
+import { needsIdleUnit } from './idle-conflicts.ts';
 import {
   findUnitsWithStoppedMarker,
   findUpstreamStopMarkers,
@@ -54,9 +54,11 @@ interface StopsBeforeStart extends StoppedUnits {
   readonly dropped: readonly string[];
 }
 
-export function isUpOrStarting(unit: UnitState): boolean {
-  if (hasEffectiveJob(unit)) return hasQueuedStartJob(unit);
-  return isUp(unit) || unit.activeState === 'activating';
+interface StopOrigins {
+  /** The watched units that are down after a stop, or that wait while a conflicting unit runs. */
+  readonly origins: readonly string[];
+  /** The other watched units whose start would stop a conflicting unit. */
+  readonly idle: readonly string[];
 }
 
 /** The stops of the `ignored` units do not count. */
@@ -66,15 +68,17 @@ export async function findDeliberatelyStoppedUnits(
   ignored: readonly string[] = [],
 ): Promise<StoppedUnits> {
   const stops = { stopped: new Set<string>(), pulling: new Set<string>() };
-  const origins = (await findStopOrigins(listed, ports)).filter(unit => !ignored.includes(unit));
-  if (origins.length === 0) return stops;
+  const { origins, idle } = await findStopOrigins(listed, ports, ignored);
+  if (origins.length + idle.length === 0) return stops;
 
   const readUnit = createCachedUnitReader(ports.systemd);
   const dependsOnStoppedUnit = async (units: readonly string[]): Promise<boolean> => {
     const sources = await findReachableUnits(units, readUnit, unit =>
       isUpOrStarting(unit) ? [] : listStopPropagatingDependencies(unit),
     );
-    return origins.some(origin => sources.has(origin));
+    if (origins.some(origin => sources.has(origin))) return true;
+    const needs = units.flatMap(unit => idle.map(name => needsIdleUnit(unit, name, readUnit)));
+    return (await Promise.all(needs)).includes(true);
   };
   for (const { unit } of listed.filter(entry => !isIndispensable(entry))) {
     if (await dependsOnStoppedUnit([unit])) {
@@ -123,8 +127,11 @@ function listIndispensableUnits(listed: readonly ParkedUnit[]): string[] {
   return listed.filter(isIndispensable).map(({ unit }) => unit);
 }
 
-/** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
-async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
+async function findStopOrigins(
+  listed: readonly ParkedUnit[],
+  ports: StopPorts,
+  ignored: readonly string[],
+): Promise<StopOrigins> {
   const { systemd } = ports;
   const own = listIndispensableUnits(listed);
   const watched = (await readUnitsWithStopMarker(listed, ports)).filter(unit => !own.includes(unit));
@@ -134,14 +141,26 @@ async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts):
   const listConflicts = ({ conflicts, conflictedBy }: UnitFacts): string[] => [...conflicts, ...conflictedBy];
   const conflicting = [...new Set(facts.flatMap(listConflicts))];
   const running = (await systemd.list(conflicting)).filter(isUpOrStarting);
-  const inConflict = facts.filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)));
+  const inConflict = facts
+    .filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)))
+    .map(({ name }) => name);
+  const waiting = inConflict.length > 0 ? await listWaitingUnits(listed, ports) : [];
   const stopped = await omitPartsStoppedWithCluster(await findUnitsWithStoppedMarker(down, systemd), listed, ports);
   const ownServices = own.filter(unit => !clusterDaemonUnits.includes(unit));
   const stoppedOwn = (await findUnitsLostUnderCluster(ownServices, systemd)).filter(mayHaveBeenStopped);
   // The request that leaves such a unit out also stops its marker.
   const dropped = await findDroppedWants(facts, listed, systemd);
   const byRequest = stopped.filter(unit => !dropped.includes(unit));
-  return [...byRequest, ...[...inConflict, ...stoppedOwn].map(({ name }) => name)];
+  const displaced = inConflict.filter(unit => waiting.includes(unit));
+  const origins = [...byRequest, ...displaced, ...stoppedOwn.map(({ name }) => name)];
+  return {
+    origins: origins.filter(unit => !ignored.includes(unit)),
+    idle: inConflict.filter(unit => ![...origins, ...ignored].includes(unit)),
+  };
+}
+
+async function listWaitingUnits(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
+  return [...listed, ...(await readUnitsThatWaited(ports))].map(({ unit }) => unit);
 }
 
 /** muster starts the stop marker of a waiting unit again after a stop of the cluster, but not that of a dependency. */
@@ -151,7 +170,7 @@ async function omitPartsStoppedWithCluster(
   ports: StopPorts,
 ): Promise<string[]> {
   if (stopped.length === 0) return [];
-  const waiting = [...listed, ...(await readUnitsThatWaited(ports))].map(({ unit }) => unit);
+  const waiting = await listWaitingUnits(listed, ports);
   const kept: string[] = [];
   for (const unit of stopped)
     if (waiting.includes(unit) || !(await wasStoppedWithCluster(unit, ports.systemd))) kept.push(unit);

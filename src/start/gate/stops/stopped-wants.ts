@@ -5,7 +5,7 @@
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
 import { flatMapAsync } from '../../../lib/flat-map-async.ts';
-import { isUp, type StartLinks, type Systemd } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting, type StartLinks, type Systemd } from '../../../system/systemd/systemd.ts';
 import {
   createCachedUnitReader,
   findReachableUnits,
@@ -22,7 +22,6 @@ import {
 } from './stop-markers.ts';
 import { findStopsAmong, readWaitRecords } from './stopped-dependencies.ts';
 import { findCausesOfStop, hasStoppedAroundOrAfter } from './stopped-requirement.ts';
-import { isUpOrStarting } from './stopped-units.ts';
 
 /** SIGKILL and SIGTERM. */
 const killSignals = [9, 15];

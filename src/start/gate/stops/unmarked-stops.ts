@@ -4,7 +4,7 @@
  */
 import { listServicesAfterDaemons } from '../../../cluster/unit-names.ts';
 import type { Milliseconds } from '../../../lib/duration.ts';
-import { isUp, isUpWithoutJob, type UnitDetails } from '../../../system/systemd/systemd.ts';
+import { isUp, isUpOrStarting, isUpWithoutJob, type UnitDetails } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../../system/systemd/unit-graph.ts';
 import { isBootRun, listConfiguredDaemons, wasRestartedBySystemd, type RunContext } from '../../context/run-context.ts';
 import { isBootWithRunningDaemons } from '../../verify/service-failure.ts';
@@ -13,7 +13,7 @@ import { getServiceId, listServicesById } from '../unit-ids.ts';
 import { listConflictingUnits } from './conflicting-unit.ts';
 import { sameStopWindowMs } from './dead-requirement.ts';
 import { listStopPropagatingDependencies } from './stop-markers.ts';
-import { findUnitsLostUnderCluster, isUpOrStarting, mayHaveBeenStopped } from './stopped-units.ts';
+import { findUnitsLostUnderCluster, mayHaveBeenStopped } from './stopped-units.ts';
 
 export async function rememberCancelledStart(context: RunContext, service: string): Promise<void> {
   const { config, ports, progress } = context;

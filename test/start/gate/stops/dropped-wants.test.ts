@@ -11,11 +11,14 @@ import { parkedNode, sysinitId } from '../../../units/muster-fallback/support/sc
 const [app, postfix, sendmail] = ['app.service', 'postfix.service', 'sendmail.service'];
 const listed = [app, postfix].map((unit): ParkedUnit => ({ unit, role: 'follows', isLate: false }));
 const conflict: Units = { [postfix]: { conflicts: [sendmail] } };
+const runningRival: Units = { 'exim.service': { activeState: 'active', conflicts: [sendmail] } };
 
 test.for<[cause: string, isLeftOut: boolean, units: Units]>([
   ['a waiting unit conflicts with it', true, conflict],
   ['it conflicts with a waiting unit', true, { [sendmail]: { conflicts: [postfix] } }],
-  ['only a unit that does not wait conflicts with it', false, { 'other.service': { conflicts: [sendmail] } }],
+  ['only an idle unit conflicts with it', false, { 'other.service': { conflicts: [sendmail] } }],
+  ['a running unit conflicts with it', true, runningRival],
+  ['it has run, and a running unit conflicts with it', false, { ...runningRival, [sendmail]: { conditionAt: 5 } }],
   ['somebody has started it', false, { ...conflict, [sendmail]: { activeState: 'active' } }],
   [
     'a running unit is part of it',

@@ -1,5 +1,5 @@
 /** systemd drops a wanted unit from the boot if another unit conflicts with it. A late request must not bring it back. */
-import { neverStarts, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { hasState, neverStarts, startInOrder } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { breakMuster, repairMuster } from '../../lab/support/beside-enable/fault-steps.ts';
 import {
@@ -10,6 +10,7 @@ import {
   parksSoon,
   sanReturns,
   waitFor,
+  withMuster,
   type Event,
   type Life,
 } from '../../lab/support/beside-enable/life.ts';
@@ -31,6 +32,11 @@ function leavesItOut({ title, steps, ...rest }: Starter): Event {
     wanted: 'up',
     checks: [startInOrder('app', 'postfix'), neverStarts('sendmail.service')],
   };
+}
+
+function leavesItToRunningRival(starter: Starter): Event {
+  const running = ['app.service', 'postfix.service'].map(unit => hasState(unit, 'active'));
+  return { ...leavesItOut(starter), checks: [...running, neverStarts('sendmail.service')] };
 }
 
 /** These units are down during the wait, so only a request with all other dependencies starts the waiting ones. */
@@ -96,6 +102,57 @@ const wantedThroughDaemon: Life = {
   site: { ...wantedByDaemon.site, 'app.service': afterCluster('Requires=pacemaker.service') },
 };
 
+/** The winner of the conflict does not wait, and the file names it. */
+const droppedForPrerequisite: Life = {
+  ...onDummies,
+  title: 'a unit that pacemaker wants, dropped for a prerequisite',
+  config: `${defaultConfig}  mail: postfix.service\nbootWait: 3s\n`,
+  site: {
+    'postfix.service': oneshot({ unit: ['Conflicts=sendmail.service'] }),
+    'app.service': afterCluster(),
+    'sendmail.service': oneshot({ install: 'WantedBy=pacemaker.service' }),
+  },
+  events: [byMuster, byFallback].map(leavesItToRunningRival),
+};
+
+const droppedBeforeTypedRun: Life = {
+  ...droppedForPrerequisite,
+  title: 'a unit that a service wants, dropped for a running one',
+  config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
+  site: {
+    ...droppedForPrerequisite.site,
+    'app.service': afterCluster('Wants=sendmail.service'),
+    'sendmail.service': oneshot({ install: '' }),
+  },
+  events: [{ title: '`muster up`', steps: [withMuster(`systemctl stop muster; ${sanReturns}; muster up`)] }].map(
+    leavesItToRunningRival,
+  ),
+};
+
+/** fail2ban has such a line for each firewall that it knows. */
+const partOfIdleUnit: Life = {
+  ...onDummies,
+  title: 'a waiting unit that is part of an idle unit, which a running one conflicts with',
+  config: parksSoon,
+  site: {
+    'postfix.service': oneshot({ unit: ['Conflicts=sendmail.service'] }),
+    'app.service': afterCluster('PartOf=sendmail.service postfix.service'),
+  },
+  files: unitFiles({ 'sendmail.service': oneshot({ install: '' }) }),
+  events: [byMuster, withoutRun, byFallback].map(leavesItToRunningRival),
+};
+
+const serviceOfIdleUnit: Life = {
+  ...partOfIdleUnit,
+  title: 'a service that is part of an idle unit, which a running one conflicts with',
+  config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
+  site: {
+    ...partOfIdleUnit.site,
+    'postfix.service': oneshot({ unit: ['Conflicts=sendmail.service', 'After=muster-fallback.service'] }),
+  },
+  events: [byMuster].map(leavesItToRunningRival),
+};
+
 const setVersion = (version: number): string =>
   `sed -i 's/version: .*/version: ${version}/' /etc/corosync/corosync.conf`;
 
@@ -123,5 +180,9 @@ compareBesideEnable([
   wantedByService,
   wantedByDaemon,
   wantedThroughDaemon,
+  droppedForPrerequisite,
+  droppedBeforeTypedRun,
+  partOfIdleUnit,
+  serviceOfIdleUnit,
   rivalOfDaemon,
 ]);
