@@ -16,13 +16,15 @@ export const pcsdRuby = 'pcsd-ruby.service';
  * resources there, and it has no quorum vote.
  */
 export const pacemakerRemote = 'pacemaker_remote.service';
+export const pacemakerRemoteAlias = 'pacemaker-remote.service';
 /** This service casts the vote of the quorum device. A node works without it, but has one vote less. */
 export const qdevice = 'corosync-qdevice.service';
+export const sbdRemote = 'sbd_remote.service';
 /**
  * The units of sbd, the daemon that fences its own node by a watchdog. Full cluster nodes run sbd.service, and
  * pacemaker_remote nodes run sbd_remote.service.
  */
-export const sbdUnits = ['sbd.service', 'sbd_remote.service'];
+export const sbdUnits = ['sbd.service', sbdRemote];
 
 /** Starting any of these units makes the node part of its cluster. */
 export const clusterDaemonUnits = [corosync, pacemaker, pacemakerRemote];

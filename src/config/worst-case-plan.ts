@@ -1,7 +1,7 @@
 /**
  * Computes what `muster up` will do, in which order, and how long each step can take at worst. It has no side effects.
  */
-import { listServicesAfterDaemons, pacemaker, pacemakerRemote } from '../cluster/unit-names.ts';
+import { listServicesAfterDaemons, pacemaker, pacemakerRemote, sbdRemote } from '../cluster/unit-names.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { computeTopologicalDepths, listNamesOnPath, type LinkedGraphPath } from '../lib/graph.ts';
 import { describeConditionSpec } from '../prerequisites/spec.ts';
@@ -102,7 +102,7 @@ const minQueueTimeMs: Milliseconds = 30_000;
  */
 export const sbdUnitByDaemon: ReadonlyMap<string, string> = new Map([
   [pacemaker, 'sbd.service'],
-  [pacemakerRemote, 'sbd_remote.service'],
+  [pacemakerRemote, sbdRemote],
 ]);
 
 /** systemd's DefaultTimeoutStartSec and DefaultTimeoutStopSec. */

@@ -21,6 +21,7 @@ import {
 import { checkMisplacedConfigFiles } from '../file/misplaced-files.ts';
 import { findUnskippablePrerequisites } from '../file/needed-by-daemons.ts';
 import { checkRiskyEntriesFromOldInit } from '../file/old-init-entries.ts';
+import { checkWaitOfRemoteNode } from '../file/remote-wait.ts';
 import { checkSocketActivatedServices } from '../file/socket-activation.ts';
 import { checkInstalledStopOrder, checkStopAfterPacemaker, checkStopOrder } from '../file/stop-order.ts';
 import {
@@ -183,6 +184,7 @@ export const allNodeChecks: readonly CheckDefinition[] = [
   { cost: 'cheap', advises: checkServiceRequiresField, subject: 'requires: of services' },
   { cost: 'cheap', advises: checkStopAfterPacemaker, subject: 'stopAfterPacemaker:' },
   { cost: 'cheap', advises: checkSystemdStartTimeouts, subject: 'the time limit of muster.service' },
+  { cost: 'cheap', advises: checkWaitOfRemoteNode, subject: 'the wait of a remote node' },
   { cost: 'cheap', advises: ifConfParses(checkStartupFencingRisk), subject: 'whether peers may fence this node at boot' },
   { cost: 'cheap', decides: unknownUnlessConfParses(conf.checkQuorumProvider), subject: 'the quorum provider' },
   { cost: 'cheap', decides: unknownUnlessConfParses(conf.checkRingLoopback), subject: 'the ring address' },

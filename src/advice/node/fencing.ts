@@ -2,7 +2,7 @@
 import { getDcDeadtime, parsePacemakerDuration, type Cib } from '../../cluster/pacemaker/cib.ts';
 import { fencesLateNodes, getMaxStartDelayWithoutFencing } from '../../cluster/pacemaker/startup-fencing.ts';
 import { defaultSbdWatchdogTimeoutMs, getSbdStartDelay, type SbdSettings } from '../../cluster/sbd.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote, sbdRemote } from '../../cluster/unit-names.ts';
 import type { Config } from '../../config/config.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { planRun } from '../../config/worst-case-plan.ts';
@@ -89,7 +89,7 @@ export async function checkSbdStartDelay(
   readMsgwait?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
 ): Promise<CheckOutcome> {
   const isRemote = node.services.includes(pacemakerRemote);
-  const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
+  const unit = isRemote ? sbdRemote : 'sbd.service';
   const sbd = await node.unit(unit);
   if (!isEnabled(sbd)) return checkNotApplicable;
 

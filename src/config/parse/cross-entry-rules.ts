@@ -2,7 +2,14 @@
  * Checks the rules that span several entries of muster.yaml, such as cycles in `after`. It runs after the fragments
  * have been merged in.
  */
-import { corosync, listServicesAfterDaemons, pacemaker, pacemakerRemote, qdevice } from '../../cluster/unit-names.ts';
+import {
+  corosync,
+  listServicesAfterDaemons,
+  pacemaker,
+  pacemakerRemote,
+  pacemakerRemoteAlias,
+  qdevice,
+} from '../../cluster/unit-names.ts';
 import { formatExactDuration } from '../../lib/duration.ts';
 import { findCycles } from '../../lib/graph.ts';
 import { quoteForMessage, replaceControlCharacters } from '../../lib/text/terminal-text.ts';
@@ -124,7 +131,7 @@ function checkResources({ prerequisites, services, units }: MergedConfigFiles): 
 
 /** A node is a member of the cluster (corosync and pacemaker) or a remote node (pacemaker_remote), never both. */
 function checkNodeRole({ services, units, top }: MergedConfigFiles): void {
-  for (const alias of units.filter(({ name }) => name === 'pacemaker-remote.service')) {
+  for (const alias of units.filter(({ name }) => name === pacemakerRemoteAlias)) {
     const hint = 'write `pacemaker_remote`';
     reportAt(alias, 'bad-name', '`pacemaker-remote` is an alias, which exists only while it is enabled', hint);
   }

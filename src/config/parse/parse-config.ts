@@ -2,10 +2,10 @@
  * Turns the texts of the files into one valid, frozen Config, or into a list of all problems. It has no side effects.
  */
 import { isMap, isSeq } from 'yaml';
-import { corosync, pacemaker, qdevice } from '../../cluster/unit-names.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice, sbdRemote } from '../../cluster/unit-names.ts';
 import { findClosestMatch } from '../../lib/text/closest-match.ts';
 import { prerequisiteKinds, type ConditionSpec } from '../../prerequisites/spec.ts';
-import type { Config, Prerequisite, RejoinSettings, StackSettings } from '../config.ts';
+import type { Config, Prerequisite, RejoinSettings, Service, StackSettings } from '../config.ts';
 import type { ConfigDiagnostic, ConfigHint } from '../errors/diagnostic.ts';
 import { suggestTopLevelKeyRewrite } from '../errors/foreign-syntax/rewrite-hint.ts';
 import { createGenericHint, hintForUnknownTopLevelKey, topLevelTimeoutHint } from '../errors/hints.ts';
@@ -192,9 +192,15 @@ function mergeFiles(parsedFiles: readonly ParsedFile[], optionalServices: Detect
   return {
     top: mergeTopLevel(parsedFiles.map(({ top }) => top)),
     prerequisites: [...prerequisites.values()],
-    services,
+    services: omitSbdRemote(services),
     units: startOrder.flatMap(unit => units.get(unit) ?? []),
   };
+}
+
+/** Only systemd can start sbd_remote, together with pacemaker_remote. Released versions accept the entry, so it is no error. */
+function omitSbdRemote(services: readonly Service[]): readonly Service[] {
+  const isRemoteNode = services.some(({ unit }) => unit === pacemakerRemote);
+  return isRemoteNode ? services.filter(({ unit }) => unit !== sbdRemote) : services;
 }
 
 function indexByName<Item extends { readonly name: string }>(items: readonly Item[]): Map<string, Item> {

@@ -2,7 +2,7 @@
  * Finds out who waits for an early request of the cluster. Parking cancels that request, because a timer may have sent
  * it. But a person's request must count, and a service with `ExecStartPost=systemctl start pacemaker` would fail.
  */
-import { clusterDaemonUnits, pcsd } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, pacemakerRemoteAlias, pcsd } from '../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../lib/async.ts';
 import type { FileSystemPort, Ports } from '../../system/ports.ts';
 import { parseProcessStat } from '../../system/process-stat.ts';
@@ -11,6 +11,8 @@ import { findUnitOfProcess } from '../../system/systemd/process-unit.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { addDefaultUnitSuffix } from '../../system/systemd/unit-name.ts';
+
+const daemonNames = [...clusterDaemonUnits, pacemakerRemoteAlias];
 
 /** Ansible and `ssh HOST COMMAND` have no terminal. Since OpenSSH 9.8, a login runs under `sshd-session`. */
 const sshServers = ['sshd', 'sshd-session'];
@@ -58,5 +60,5 @@ async function findRequestingProcesses(files: FileSystemPort): Promise<string[]>
 function isStartingCluster({ program, argv }: RunningCommand): boolean {
   if (program === 'pcs') return argv.includes('cluster') && argv.includes('start');
   const hasStartVerb = argv.some(argument => /^(start|restart|reload-or-restart|--now)$/.test(argument));
-  return hasStartVerb && argv.some(argument => clusterDaemonUnits.includes(addDefaultUnitSuffix(argument)));
+  return hasStartVerb && argv.some(argument => daemonNames.includes(addDefaultUnitSuffix(argument)));
 }

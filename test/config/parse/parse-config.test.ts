@@ -282,3 +282,8 @@ function config(...texts: readonly string[]): Config {
   expect(read.diagnostics).toBeUndefined();
   return read.config!;
 }
+
+it('leaves a listed sbd_remote to systemd, which refuses any request for it', () => {
+  const { services } = config('version: 1\nservices: [sbd_remote, pacemaker_remote, pcsd]\n');
+  expect(services.map(({ unit }) => unit)).toEqual(['pacemaker_remote.service', 'pcsd.service']);
+});

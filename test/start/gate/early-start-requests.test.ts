@@ -7,6 +7,7 @@ const neverEnds = { starts: [{ ends: 'never' }], timeoutStart: Infinity } as con
 test.each([
   ['heeded', 'store.service', 'systemctl start pacemaker'],
   ['heeded', 'shelf.service', 'systemctl restart corosync.service'],
+  ['heeded', 'store.service', 'systemctl start pacemaker-remote'],
   ['heeded', 'store.service', 'pcs cluster start --all'],
   ['cancelled', 'nightly.service', 'systemctl start pacemaker'],
   ['cancelled', 'store.service', 'systemctl start other'],

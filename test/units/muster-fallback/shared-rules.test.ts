@@ -1,22 +1,16 @@
 /** muster and its fallback both decide which waiting units start with the cluster. Each case here runs on both. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
-import { mergeParkedLists, readParkedUnits } from '../../../src/start/gate/parking/parked-list.ts';
-import { requestPendingStarts } from '../../../src/start/gate/parking/pending-starts.ts';
-import { parkStoppedBoundUnits } from '../../../src/start/gate/stops/bound-units.ts';
 import {
   bindsToMarkerName,
   firstClusterStopMarker,
   secondStopMarkerName,
   stopMarkerName,
 } from '../../../src/start/gate/stops/stop-markers.ts';
-import { parkUnitsThatLostTheirJob } from '../../../src/start/gate/stops/stopped-units.ts';
-import { readUnitsBeingParked, settleStopsDuringParking } from '../../../src/start/gate/stops/stops-during-parking.ts';
 import { gateUnit, musterWaitingTarget, startRequestedTarget } from '../../../src/system/muster-units.ts';
-import type { Ports } from '../../../src/system/ports.ts';
-import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
+import type { Facts, Units } from './support/both-sides.ts';
+import { decideInMuster, decideInShell, type Outcome } from './support/decisions.ts';
 import type { Machine } from './support/machine.ts';
-import { filesOf } from './support/muster-side.ts';
 import { daemonLines, list, parkedNode, sysinitId } from './support/scenes.ts';
 
 const [app, db, disk] = ['my\\x2dapp.service', 'db.service', 'srv.mount'];
@@ -54,7 +48,6 @@ const usual: Units = {
   [disk]: {},
 };
 
-type Outcome = 'starts' | 'starts alone' | 'stays down';
 type Case = readonly [title: string, outcome: Outcome, app: Facts, others?: Units];
 
 const parked: readonly Case[] = [
@@ -287,34 +280,6 @@ function nodeWith({ words, areDaemonsQueued, isBeingParked }: Listing): Machine 
   return node;
 }
 
-function decideInShell(node: Machine, units: Units): Outcome {
-  showUnits(node, units);
-  const order = node.run('unpark').orders.find(text => text.startsWith('start') && text.endsWith(` ${app}`));
-  if (order === undefined) return 'stays down';
-  return order.includes('ignore-requirements') ? 'starts alone' : 'starts';
-}
-
-async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
-  let outcome: Outcome = 'stays down';
-  const systemd = {
-    ...systemdOf(units),
-    start() {
-      outcome = 'starts';
-      return { job: { id: 1 } };
-    },
-    startAlone: () => (outcome = 'starts alone'),
-  };
-  const ports = { files: filesOf(node), systemd } as unknown as Ports;
-  const saved = await readParkedUnits(ports);
-  const listed = mergeParkedLists(
-    [...(await parkStoppedBoundUnits(saved, ports)), ...(await parkUnitsThatLostTheirJob(saved, ports))],
-    saved,
-  );
-  await settleStopsDuringParking(await readUnitsBeingParked(ports), ports);
-  await requestPendingStarts({ due: listed, listed }, ports, new AbortController().signal);
-  return outcome;
-}
-
 describe.each([
   { kind: 'a parked unit', words: 'follows enabled watched', cases: parked },
   { kind: 'a unit with a job of the boot', words: 'follows enabled watched queued', cases: queued },
@@ -325,6 +290,6 @@ describe.each([
   test.for(cases)('that %s: %s', async ([, outcome, facts, others]) => {
     const units = { ...usual, [app]: facts, ...others };
     expect(await decideInMuster(nodeWith(listing), units), 'muster').toBe(outcome);
-    expect(decideInShell(nodeWith(listing), units), 'the fallback').toBe(outcome);
+    expect(decideInShell(nodeWith(listing), units, app), 'the fallback').toBe(outcome);
   });
 });

@@ -85,8 +85,8 @@ export const configFileFindings = {
     'Write the value itself, and each argument as an item of its own. For a pipe, name a shell: `command: [sh, -c, "a | b"]`.',
   ),
   timeouts: defineFinding(
-    { warning: '', error: 'if sbd could never start' },
-    'A time limit is shorter than the wait inside it. systemd would end muster, a daemon or sbd too early. Or muster would give up on pacemaker before a lone node can join (`dc-deadtime`). Or sbd resets a node sooner than a quorum device decides.',
+    { warning: '', error: 'if sbd could never start', note: 'for a required prerequisite' },
+    'A time limit is shorter than the wait inside it. systemd would end muster, a daemon or sbd too early. Or muster would give up on pacemaker before a lone node can join (`dc-deadtime`). Or sbd resets a node sooner than a quorum device decides. Or the cluster gives up its connection to a remote node that still waits.',
     'Set the value in the finding, or shorten the times in the file.',
   ),
   'unit-bad': defineFinding(

@@ -12,7 +12,7 @@ export const nodeSetupFindings = {
     'Run `muster install`, which also disables a timer that only starts a daemon. Then switch a script off as the finding says. In another unit, replace `Requires=` or `Wants=` of the daemon with `After=`.',
   ),
   conflict: defineWarningFinding(
-    'systemd starts a unit at boot that conflicts with a service of muster (`Conflicts=`). Only one of them can run, and the start of one stops the other. Packages enable booth-arbitrator, which belongs on a machine outside the cluster.',
+    'systemd starts a unit at boot that conflicts with a service of muster (`Conflicts=`). Usually only one of them runs, and the start of one stops the other. But if the boot drops a daemon for that unit, muster starts the daemon beside it. Packages enable booth-arbitrator, which belongs on a machine outside the cluster.',
     'Disable the unit with the command in the finding.',
   ),
   'corosync-conf-differs': defineWarningFinding(
