@@ -24,7 +24,7 @@ dropped_wants() { # UNITS_THAT_ARE_DOWN
   listed_rivals=$(only "$all_listed" "$(conflicting_units "$unlisted")")
   losers=$(only "$(conflicting_units "$listed_rivals")" "$unlisted")
   for loser in $(without "$losers" "$(with_running_conflict "$unlisted")"); do
-    if has_not_run "$loser"; then losers="$losers $loser"; fi
+    if has_not_run "$loser" && [ -n "$(units_in "$loser" "$pulled_in_by")" ]; then losers="$losers $loser"; fi
   done
   for loser in $losers; do
     stopping_too=$(reach "$loser" "$passes_stop_to")

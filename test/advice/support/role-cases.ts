@@ -68,6 +68,7 @@ export const roleCases: Case[] = [
     found: [
       'autostart error: web.service is enabled and pulls in pacemaker_remote.service',
       'stop-order warning: disk.service … pacemaker_remote',
+      'timeouts note: pacemaker_remote waits … without a limit',
     ],
   },
   {

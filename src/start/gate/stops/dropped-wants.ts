@@ -24,10 +24,12 @@ export async function findDroppedWants(
 ): Promise<string[]> {
   const isListed = (name: string): boolean => listed.some(({ unit }) => unit === name);
   const readUnit = createCachedUnitReader(systemd);
-  const hasLostConflict = async ({ conflicts, conflictedBy, conditionAt }: UnitFacts): Promise<boolean> => {
-    const rivals = [...conflicts, ...conflictedBy].filter(name => name !== 'shutdown.target');
+  const hasLostConflict = async (unit: UnitFacts): Promise<boolean> => {
+    const rivals = [...unit.conflicts, ...unit.conflictedBy].filter(name => name !== 'shutdown.target');
     if (rivals.some(isListed)) return true;
-    return conditionAt === 0 && rivals.length > 0 && (await systemd.list(rivals)).some(isUpOrStarting);
+    const isPulledIn = [...unit.wantedBy, ...unit.requiredBy, ...unit.boundBy].length > 0;
+    if (rivals.length === 0 || !isPulledIn || unit.conditionAt > 0) return false;
+    return (await systemd.list(rivals)).some(isUpOrStarting);
   };
   return flatMapAsync(units, async unit => {
     if (!(await hasLostConflict(unit))) return [];
