@@ -70,11 +70,14 @@ remove_stop_markers() {
 
 # A prerequisite with StopWhenUnneeded= may run only because the marker of corosync wants it.
 keep_prerequisites_running() {
-  kept=$(only "$(units_in_file)" "$(units_in "$corosync_marker" Wants)")
-  [ -n "$kept" ] && is_active "$corosync_marker" || return 0
-  for unit in $kept; do
+  is_active "$corosync_marker" || return 0
+  has_kept=
+  for unit in $(only "$(units_in_file)" "$(units_in "$corosync_marker" Wants)"); do
+    users=$(without "$corosync_marker" "$(units_in "$unit" "$pulled_in_by")")
+    [ -z "$(without "$(those_down "$users")" "$users")" ] || continue
     mkdir -p "$runtime_units/$unit.d"
     printf '[Unit]\nStopWhenUnneeded=no\n' >"$runtime_units/$unit.d/80-muster.conf"
+    has_kept=yes
   done
-  with_retries systemctl daemon-reload
+  [ -z "$has_kept" ] || with_retries systemctl daemon-reload
 }

@@ -23,7 +23,7 @@ dropped_wants() { # UNITS_THAT_ARE_DOWN
   unlisted=$(without "$all_listed" "$1")
   listed_rivals=$(only "$all_listed" "$(conflicting_units "$unlisted")")
   losers=$(only "$(conflicting_units "$listed_rivals")" "$unlisted")
-  for loser in $(without "$losers" "$(with_running_conflict "$unlisted")"); do
+  for loser in $(without "$losers $(units_that_waited) $(units_in_file)" "$(with_running_conflict "$unlisted")"); do
     if has_not_run "$loser" && [ -n "$(units_in "$loser" "$pulled_in_by")" ]; then losers="$losers $loser"; fi
   done
   for loser in $losers; do

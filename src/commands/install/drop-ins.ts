@@ -142,14 +142,15 @@ function createOrderDropIn({ unit, after }: ServiceOrder): GeneratedUnitDropIn {
   return { unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) };
 }
 
-/** Plans the steps that write the given systemd drop-ins. An empty drop-in gets no file. */
+/** Plans the steps that write the given systemd drop-ins. An empty drop-in gets no file, and loses its old one. */
 export function planDropInWrites(
   dropIns: readonly GeneratedUnitDropIn[],
   files: FileSystemPort,
 ): Promise<InstallStep[]> {
   return flatMapAsync(dropIns, async ({ unit, what, lines }): Promise<InstallStep[]> => {
+    if (lines.length === 0) return planDropInRemoval(unit, files);
     const [path, text] = [generatedDropInPath(unit), `${[head, ...lines].join('\n')}\n`];
-    if (lines.length === 0 || (await files.read(path)) === text) return [];
+    if ((await files.read(path)) === text) return [];
     return [{ change: { verb: 'write', object: path, rest: ` (${what})` }, run: () => files.write(path, text, 0o644) }];
   });
 }
@@ -164,16 +165,18 @@ export async function planDropInSteps(
   const others = folders
     .map(name => name.slice(0, -'.d'.length))
     .filter(unit => !wanted.some(dropIn => dropIn.unit === unit));
-  const removing = await flatMapAsync(others, async (unit): Promise<InstallStep[]> => {
-    const path = generatedDropInPath(unit);
-    if (!(await files.read(path))?.startsWith(head)) return [];
-    const run = async () => {
-      await files.remove(path);
-      await files.removeFolder(`${manualInstallPaths.unitFolder}/${unit}.d`);
-    };
-    return [{ change: { verb: 'remove', object: path }, run }];
-  });
+  const removing = await flatMapAsync(others, unit => planDropInRemoval(unit, files));
   return [...(await planRemovalOfOverrides(files)), ...removing, ...(await planDropInWrites(wanted, files))];
+}
+
+async function planDropInRemoval(unit: string, files: FileSystemPort): Promise<InstallStep[]> {
+  const path = generatedDropInPath(unit);
+  if (!(await files.read(path))?.startsWith(head)) return [];
+  const run = async (): Promise<void> => {
+    await files.remove(path);
+    await files.removeFolder(`${manualInstallPaths.unitFolder}/${unit}.d`);
+  };
+  return [{ change: { verb: 'remove', object: path }, run }];
 }
 
 /**

@@ -33,6 +33,7 @@ import { findClusterServiceNeededBy, listOmittableServices, requestUnitStartWith
 import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
 import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
 import { mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
+import { recordUnitIdsOfFile } from '../gate/unit-ids.ts';
 import {
   classifyRefusedStart,
   classifyStartJobResult,
@@ -320,7 +321,10 @@ async function waitIfBootHasRefused(
   return blocker !== undefined && (await waitForBootJob(context, blocker, Infinity, signal));
 }
 
-async function keepNeeded(unit: string, { ports }: RunContext): Promise<void> {
+async function keepNeeded(unit: string, context: RunContext): Promise<void> {
+  const { ports } = context;
+  // The script ends the marker unless it knows that the file awaits this unit.
+  await recordUnitIdsOfFile(context);
   const awaitsReload = await preventStopWhenUnneeded([unit], ports);
   if (awaitsReload) await reloadUnlessHarmful(ports).catch(logError);
 }

@@ -159,3 +159,11 @@ test('a move after `systemctl revert muster` keeps the drop-ins that hold the se
   expect(node.disk()).toEqual(before);
   expect(node.tree.text(`${unitFolder}/muster-gate.service.d/60-muster.conf`)).toContain('Before=db.service');
 });
+
+test('but it ends a hold of the fallback that has left the file', async () => {
+  const node = machine();
+  node.usePackage();
+  await node.install(config('fallback: hold'));
+  await node.tree.remove(daemonsEnabledFlagPath);
+  expect(await node.migrate(config())).toContain(`remove ${unitFolder}/muster-fallback.service.d/60-muster.conf`);
+});

@@ -199,6 +199,7 @@ test('the fallback names the stopped unit', () => {
 });
 
 describe('a unit that pacemaker only wants', () => {
+  const rival = 'spare.service';
   const wanted = (units: Units): Units => ({ [pacemaker]: { requires: [corosync], wants: [store] }, ...units });
 
   test.each<[string, string[], Scene]>([
@@ -228,6 +229,15 @@ describe('a unit that pacemaker only wants', () => {
           [disk]: {},
           'spare.service': { ...up, inactiveExitAt: stoppedAt, conflicts: [disk] },
         },
+      },
+    ],
+    [
+      'has waited, and conflicts with a running unit of muster.yaml',
+      [],
+      {
+        units: { [store]: { conflicts: [rival] }, [rival]: { ...up, inactiveExitAt: stoppedAt } },
+        listed: rival,
+        waited: `${store} needs watched\n`,
       },
     ],
     ['has a part that runs again', [], { units: { ...stopOf(store), [disk]: { ...up, partOf: [store] } } }],

@@ -105,7 +105,7 @@ const wantedThroughDaemon: Life = {
 /** The winner of the conflict does not wait, and the file names it. */
 const droppedForPrerequisite: Life = {
   ...onDummies,
-  title: 'a unit that pacemaker wants, dropped for a prerequisite',
+  title: 'a unit dropped for a prerequisite',
   config: `${defaultConfig}  mail: postfix.service\nbootWait: 3s\n`,
   site: {
     'postfix.service': oneshot({ unit: ['Conflicts=sendmail.service'] }),
@@ -117,7 +117,7 @@ const droppedForPrerequisite: Life = {
 
 const droppedBeforeTypedRun: Life = {
   ...droppedForPrerequisite,
-  title: 'a unit that a service wants, dropped for a running one',
+  title: 'a unit dropped for a running one',
   config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
   site: {
     ...droppedForPrerequisite.site,
@@ -132,7 +132,7 @@ const droppedBeforeTypedRun: Life = {
 /** fail2ban has such a line for each firewall that it knows. */
 const partOfIdleUnit: Life = {
   ...onDummies,
-  title: 'a waiting unit that is part of an idle unit, which a running one conflicts with',
+  title: 'a waiting part of an idle unit',
   config: parksSoon,
   site: {
     'postfix.service': oneshot({ unit: ['Conflicts=sendmail.service'] }),
@@ -144,7 +144,7 @@ const partOfIdleUnit: Life = {
 
 const serviceOfIdleUnit: Life = {
   ...partOfIdleUnit,
-  title: 'a service that is part of an idle unit, which a running one conflicts with',
+  title: 'a service that is part of an idle unit',
   config: `${parksSoon}services: [corosync, pacemaker, app]\n`,
   site: {
     ...partOfIdleUnit.site,

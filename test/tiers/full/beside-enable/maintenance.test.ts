@@ -73,14 +73,14 @@ const removal: Life = {
 
 const removalInSecondWait: Life = {
   ...onDummies,
-  title: 'muster uninstall in a wait after the boot',
+  title: 'muster uninstall in a later wait',
   events: [
     {
       title: 'leaves the run its time, and nothing in /run after it',
       steps: [
         boot,
         'systemctl stop pacemaker corosync muster || true; rm /srv/san',
-        withEnable('systemctl start pacemaker'),
+        withEnable('start', 'pacemaker'),
         withMuster('systemctl start --no-block muster'),
         withMuster(until('systemctl show -P StatusText muster | grep -q "waiting.*san"')),
         withMuster('muster uninstall; [ "$(systemctl show -P TimeoutStartUSec muster)" = 1h ]'),

@@ -20,8 +20,8 @@ import { expectStartsAfter, it, provideData, untilMusterWaits } from '../../node
 const store = 'store.service';
 const storeFile = `/etc/systemd/system/${store}`;
 const runs = '[Service]\nExecStart=/bin/sleep infinity\n';
-const untilCopiesAreGone =
-  'while [ -e /run/muster/muster-fallback ] || systemctl is-active muster-catch-up | grep activating; do sleep 0.2; done';
+const untilCaughtUp =
+  'while [ -e /run/muster/muster-fallback ] || systemctl list-jobs | grep muster-catch-up; do sleep 0.2; done';
 
 async function bootWith(node: LabNode, { fields }: Phase, entry = store): Promise<void> {
   await deploy(node, {
@@ -124,19 +124,22 @@ describe('a service that depends on the parked cluster', () => {
       await node.execChecked(['muster', 'uninstall']);
       await provideData(node);
       await node.waitForUnit('pacemaker.service');
-      await node.execChecked(['sh', '-c', untilCopiesAreGone]);
+      await node.execChecked(['sh', '-c', untilCaughtUp]);
       await expectStoreOutlastsReload(node);
     },
   );
 
-  it.concurrent('keeps running with StopWhenUnneeded= after `muster uninstall` under the cluster', async ({ node }) => {
-    await node.write(storeFile, `[Unit]\nStopWhenUnneeded=yes\n${runs}`);
-    await provideData(node);
-    await bootWith(node, bootWaits, '{ unit: store, start: true }');
-    await expectReady(node);
-    await node.execChecked(['muster', 'uninstall']);
-    await expectStoreOutlastsReload(node);
-  });
+  it.concurrent.for(['muster uninstall', 'systemctl restart pacemaker'])(
+    'keeps running with StopWhenUnneeded= after a quick boot and %s',
+    async (command, { node }) => {
+      await node.write(storeFile, `[Unit]\nStopWhenUnneeded=yes\n${runs}`);
+      await provideData(node);
+      await bootWith(node, bootWaits, '{ unit: store, start: true }');
+      await expectReady(node);
+      await node.execChecked(['sh', '-ec', `${command}; ${untilCaughtUp}`]);
+      await expectStoreOutlastsReload(node);
+    },
+  );
 
   async function expectStoreOutlastsReload(node: LabNode): Promise<void> {
     await node.systemctl('daemon-reload');
