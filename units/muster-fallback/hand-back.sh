@@ -72,7 +72,7 @@ remove_stop_markers() {
 keep_prerequisites_running() {
   is_active "$corosync_marker" || return 0
   has_kept=
-  for unit in $(only "$(units_in_file)" "$(units_in "$corosync_marker" Wants)"); do
+  for unit in $(units_in "$corosync_marker" Wants); do
     users=$(without "$corosync_marker" "$(units_in "$unit" "$pulled_in_by")")
     [ -z "$(without "$(those_down "$users")" "$users")" ] || continue
     mkdir -p "$runtime_units/$unit.d"

@@ -137,6 +137,8 @@ finish_unparking() {
 # A run does this itself. src/start/gate/parking/stop-when-unneeded.ts explains the marker.
 allow_stop_when_unneeded() {
   [ -d "$runtime_units/$corosync_marker.d" ] && ! is_anybody_requesting || return 0
+  # A run with a file of `--config` does not record its units.
+  [ -n "$(units_in_file)" ] || return 0
   is_any_in_file "$(units_in "$corosync_marker" Wants)" || with_retries stop_alone "$corosync_marker"
 }
 

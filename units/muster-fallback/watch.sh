@@ -255,9 +255,19 @@ end_watch() {
   follows_start=yes
   # After a stop and a start, no run is left that would start the services of the file in their turn.
   if is_stopped muster-waiting.target; then request_all; else request '(needs|wants|follows)( late)?'; fi
-  if cluster_is is_active; then request beyond; fi
+  if cluster_is is_active; then
+    request beyond
+    mark_running_services
+  fi
   open_gate
   exit 0
+}
+
+# A run that somebody has stopped leaves its services listed as parked. A restart of pacemaker would undo their next stop.
+mark_running_services() {
+  services=$(without "$daemons" "$(listed_with 'own( enabled)?( watched)?')")
+  running=$(without "$(those_not_active "$services")" "$services")
+  [ -z "$running" ] || add_queued "$running"
 }
 
 watch() {

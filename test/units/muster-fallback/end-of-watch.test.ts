@@ -248,3 +248,15 @@ describe('if an isolate has shut the gate after a successful run', () => {
     expect(node.run('watch').orders).not.toContain(restart);
   });
 });
+
+test('a service that runs when somebody stops muster is no longer parked, unlike one that still waits', () => {
+  const node = parkedNode('db.service own enabled', 'agent.service own enabled watched');
+  clusterRuns(node);
+  musterEnds(node);
+  node.set('db.service', active);
+  node.run('watch');
+  expect(node.lines(listPath).slice(-2)).toEqual([
+    'db.service own enabled queued',
+    'agent.service own enabled watched',
+  ]);
+});

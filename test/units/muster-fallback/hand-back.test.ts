@@ -160,13 +160,10 @@ test.for([
 test('a prerequisite that only the marker of corosync wants no longer stops when it is unneeded', () => {
   const node = parkedNode();
   clusterRuns(node);
-  node.write(`/run/muster/in-file.${sysinitId}`, 'store.service\nneeded.service\n');
-  node.set(stopMarkerName(corosync), { ...active, Wants: 'store.service other.service needed.service' });
+  node.set(stopMarkerName(corosync), { ...active, Wants: 'store.service needed.service' });
   node.set('store.service', { WantedBy: stopMarkerName(corosync) });
   node.set('needed.service', { WantedBy: `${stopMarkerName(corosync)} ${pacemaker}` });
   expect(handBack(node).orders.slice(1, 3)).toEqual(['daemon-reload', expect.stringContaining('parked-by-muster@*')]);
-  const dropIns = ['store', 'other', 'needed'].map(name =>
-    node.read(`${runtimeUnits}/${name}.service.d/80-muster.conf`),
-  );
-  expect(dropIns).toEqual(['[Unit]\nStopWhenUnneeded=no\n', undefined, undefined]);
+  const dropIns = ['store', 'needed'].map(name => node.read(`${runtimeUnits}/${name}.service.d/80-muster.conf`));
+  expect(dropIns).toEqual(['[Unit]\nStopWhenUnneeded=no\n', undefined]);
 });

@@ -308,3 +308,17 @@ test('an unknown verb only prints the usage', () => {
   expect(run).toMatchObject({ status: 2, calls: [] });
   expect(run.said).toMatch(/^<3>usage: /);
 });
+
+test.for([
+  { inFile: 'other.service\n', isEnded: true },
+  { inFile: 'store.service\n', isEnded: false },
+  { inFile: undefined, isEnded: false },
+])('with $inFile on record, `catch-up` ends the marker that keeps a unit needed: $isEnded', ({ inFile, isEnded }) => {
+  const node = idleNode();
+  const marker = stopMarkerName(corosync);
+  clusterRuns(node);
+  node.write(`/run/systemd/system/${marker}.d/store.service.conf`, '');
+  node.set(marker, { ActiveState: 'active', Wants: 'store.service' });
+  if (inFile) node.write(`/run/muster/in-file.${sysinitId}`, inFile);
+  expect(node.run('catch-up').orders.some(order => order.endsWith(marker))).toBe(isEnded);
+});

@@ -2,7 +2,7 @@
  * systemd stops a unit with StopWhenUnneeded= once the units that want it have lost their jobs. A prerequisite may wait
  * for that unit, so corosync's stop marker wants it until the cluster starts or somebody stops it.
  */
-import { corosync } from '../../../cluster/unit-names.ts';
+import { corosync, pacemaker } from '../../../cluster/unit-names.ts';
 import { settleAllLoggingErrors } from '../../../lib/async.ts';
 import { isMusterUnit } from '../../../system/muster-units.ts';
 import type { Ports } from '../../../system/ports.ts';
@@ -41,8 +41,10 @@ export async function preventStopWhenUnneeded(
   if (loadState !== 'loaded') return false;
 
   const notYetWanted = units.filter(unit => !wants.includes(unit));
+  // The resources may need the unit until pacemaker has stopped them.
+  const head = `# Written by muster for this boot.\n[Unit]\nBefore=${pacemaker}\n`;
   const writeDropIn = (unit: string): Promise<void> =>
-    files.write(`${dropInFolder}/${unit}.conf`, `# Written by muster for this boot.\n[Unit]\nWants=${unit}\n`);
+    files.write(`${dropInFolder}/${unit}.conf`, `${head}Wants=${unit}\n`);
   await settleAllLoggingErrors(notYetWanted.map(writeDropIn));
   await startStopMarkerUnlessUp(corosync, systemd);
   return notYetWanted.length > 0;

@@ -92,6 +92,33 @@ const removalInSecondWait: Life = {
   ],
 };
 
+const endedWait: Life = {
+  ...onDummies,
+  title: 'a stop of muster ends a later wait',
+  config: `version: 1
+bootWait: 3s
+prerequisites: { san: { path: /srv/san }, never: { path: /never } }
+services: [db, corosync, pacemaker, pcsd, { unit: agent, requires: [never] }]
+`,
+  site: { ...agentNeedsSan.site, 'db.service': oneshot({}) },
+  events: [
+    {
+      title: 'and a restart of pacemaker undoes no stop',
+      steps: [
+        ...bootAndPark,
+        sanReturns,
+        waitFor('pacemaker.service'),
+        withMuster('systemctl stop muster'),
+        withMuster(isIn('muster-fallback', 'inactive')),
+        'systemctl stop db; systemctl restart pacemaker',
+        waitFor('agent.service'),
+      ],
+      wanted: 'up',
+      checks: [hasState('db.service', 'inactive')],
+    },
+  ],
+};
+
 const untilRestarts = (count: number): Step =>
   withMuster(until(`[ "$(systemctl show -P NRestarts muster)" -ge ${count} ]`));
 
@@ -202,4 +229,4 @@ const isolate: Life = {
   ],
 };
 
-compareBesideEnable([rescue, isolate, upgrade, removal, removalInSecondWait, crashLoop, attaches]);
+compareBesideEnable([rescue, isolate, upgrade, removal, removalInSecondWait, endedWait, crashLoop, attaches]);

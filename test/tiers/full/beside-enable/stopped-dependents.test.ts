@@ -1,7 +1,16 @@
 /** A stop of a service takes other units down with it. `muster down` and `--recover` must lose neither those units nor their order. */
 import { hasState, neverStarts, startInOrder } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
-import { boot, debian11To13, onDummies, withMuster, type Life } from '../../lab/support/beside-enable/life.ts';
+import {
+  boot,
+  bootAndPark,
+  debian11To13,
+  onDummies,
+  parksSoon,
+  sanReturns,
+  withMuster,
+  type Life,
+} from '../../lab/support/beside-enable/life.ts';
 import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { isIn, until, withEnable } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
@@ -35,6 +44,26 @@ const beforePacemaker: Life = {
       ],
       wanted: 'up',
       checks: [hasState('app.service', 'active')],
+    },
+  ],
+};
+
+const afterWait: Life = {
+  ...beforePacemaker,
+  title: 'such a unit after a long wait',
+  config: `${parksSoon}services: [corosync, ${store}, pacemaker]\n`,
+  events: [
+    {
+      title: 'keeps its order in a recovery',
+      steps: [
+        ...bootAndPark,
+        sanReturns,
+        withMuster(isIn('muster', 'active')),
+        recover,
+        withEnable('restart', 'store', 'pacemaker'),
+      ],
+      wanted: 'up',
+      checks: [startInOrder('store.service', 'app.service', 'pacemaker.service')],
     },
   ],
 };
@@ -201,6 +230,7 @@ const usesLockManager: Life = {
 
 compareBesideEnable([
   beforePacemaker,
+  afterWait,
   needsOneshot,
   requiredByPacemaker,
   requiredByCorosync,

@@ -141,6 +141,18 @@ describe('a service that depends on the parked cluster', () => {
     },
   );
 
+  it.concurrent('outlasts pacemaker with StopWhenUnneeded= if somebody stops corosync', async ({ node }) => {
+    await node.write(storeFile, `[Unit]\nStopWhenUnneeded=yes\n${runs}`);
+    const record = `systemctl show -P ActiveState ${store} >/run/at-stop`;
+    await dropIn(node, 'pacemaker.service', `[Service]\nExecStopPost=/bin/sh -c '${record}'\n`);
+    await provideData(node);
+    await bootWith(node, bootWaits, '{ unit: store, start: true }');
+    await expectReady(node);
+    await node.systemctl('stop', 'corosync');
+    await node.waitForUnit(store, 'inactive');
+    expect((await node.execChecked(['cat', '/run/at-stop'])).trim()).toBe('active');
+  });
+
   async function expectStoreOutlastsReload(node: LabNode): Promise<void> {
     await node.systemctl('daemon-reload');
     expect([(await node.unit(store)).activeState, await countStarts(node, store)]).toEqual(['active', 1]);
