@@ -15,7 +15,6 @@ import { createDependentEntry } from '../gate/parking/lost-jobs.ts';
 import { listWithMissingRequirements } from '../gate/parking/missing-requirements.ts';
 import { mergeParkedLists, readParkedUnits, writeParkedListAndUnparkFlag } from '../gate/parking/parked-list.ts';
 import { placementTimeoutMs } from '../gate/parking/probed-resources.ts';
-import { readUnitsWithStopMarker, startStopMarker } from '../gate/stops/stop-markers.ts';
 
 const pollIntervalMs: Milliseconds = 1000;
 
@@ -55,9 +54,6 @@ export async function parkUnitsBeforePacemaker(
   const early = units.filter(unit => !lateOrBehind.has(unit));
   if (early.length === 0) return [];
   const entries = await Promise.all(early.map(unit => createDependentEntry(unit, config.services, readUnit)));
-  // A boot that has waited leaves its stop markers, and muster's own stop has just ended them.
-  const watched = await readUnitsWithStopMarker([], ports);
-  for (const unit of early.filter(name => watched.includes(name))) await startStopMarker(unit, ports.systemd);
   await writeParkedListAndUnparkFlag(mergeParkedLists(await readParkedUnits(ports), entries), ports);
   return early;
 }

@@ -1,11 +1,9 @@
 /** `muster up --recover` brings back the units that stop with a service. */
 import { expect, test } from 'vitest';
 import { cibPath } from '../../../src/cluster/pacemaker/cib.ts';
-import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import { gateUnit } from '../../../src/system/muster-units.ts';
 import { cib, primitive } from '../../advice/support/cib.ts';
 import { node, type CliNode, type NodeOptions } from '../../commands/support/node.ts';
-import { lateBy, waitsForData } from '../gate/support/boot.ts';
 
 const up = { initially: 'active' } as const;
 const running: NodeOptions = { daemons: { corosync: up, pacemaker: up, pcsd: up } };
@@ -124,31 +122,4 @@ test('a failed run does not call a unit down that is back', async () => {
   const { code, err } = await recover(testNode);
   expect([code, testNode.world.systemd.activeUnits(['app.service'])]).toEqual([1, ['app.service']]);
   expect(err).not.toContain('other units stay down');
-});
-
-test('such a unit also keeps its place if the boot has left it a stop marker', async () => {
-  const [store, app] = ['store.service', 'app.service'];
-  const testNode = await lateBy(200_000, {
-    file: waitsForData('services: [corosync, { unit: store, ready: { path: /run/ok } }, pacemaker]'),
-    enabled: [
-      { name: store, after: [corosync], before: [pacemaker] },
-      { name: app, requires: [store], after: [store], before: [pacemaker], unitFileState: 'enabled' },
-    ],
-    gated: [store],
-  });
-  const { clock, files } = testNode.world.host;
-  files.put('/run/ok');
-  expect((await testNode.run('up')).code).toBe(0);
-
-  files.remove('/run/ok');
-  testNode.at(clock.now() + 30_500, () => files.put('/run/ok'));
-  testNode.trigger = 'manual';
-  await recover(testNode);
-  await testNode.pass(5000);
-  expect(
-    testNode
-      .started()
-      .filter(unit => !unit.includes('muster'))
-      .slice(-3),
-  ).toEqual([store, app, pacemaker]);
 });

@@ -3,10 +3,10 @@ import { hasState, neverStarts, startInOrder } from '../../lab/support/beside-en
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
-  bootAndPark,
+  bootWithoutSan,
   debian11To13,
+  defaultConfig,
   onDummies,
-  parksSoon,
   sanReturns,
   withMuster,
   type Life,
@@ -50,13 +50,14 @@ const beforePacemaker: Life = {
 
 const afterWait: Life = {
   ...beforePacemaker,
-  title: 'such a unit after a long wait',
-  config: `${parksSoon}services: [corosync, ${store}, pacemaker]\n`,
+  title: 'such a unit after a short wait',
+  config: `${defaultConfig}services: [corosync, ${store}, pacemaker]\n`,
   events: [
     {
       title: 'keeps its order in a recovery',
       steps: [
-        ...bootAndPark,
+        ...bootWithoutSan,
+        withMuster(until('ls /run/muster/waited.*')),
         sanReturns,
         withMuster(isIn('muster', 'active')),
         recover,
