@@ -170,6 +170,8 @@ describe('installing on a node whose daemons start by themselves', () => {
   );
 
   it('is uninstalled completely, except for the administrator’s own file and the reports', async () => {
+    // A run in progress would keep copies of its units in /run.
+    await node.waitForUnit('muster.service', 'active', 60_000);
     const running = await invocations();
     const { exitCode, stderr } = await ended(['uninstall']);
     expect(exitCode, stderr).toBe(0);
