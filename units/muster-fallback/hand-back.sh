@@ -3,7 +3,7 @@
 # The copies in /run work without the files of muster, until the cluster has started or the node reboots.
 hand_back() {
   find_parked_list || return 0
-  has_bound_prerequisite || park_gated_jobs 'follows wants'
+  has_bound_unit_of_file || park_gated_jobs 'follows wants'
   open_gate
   if ! is_any_unit_waiting; then
     remove_stop_markers
@@ -24,8 +24,8 @@ hand_back() {
   cp "$(property muster.service FragmentPath)" "$runtime_units/muster.service"
 }
 
-# Parking would stop that unit, and the run would wait for it for ever. So the cluster starts instead.
-has_bound_prerequisite() {
+# Parking would stop a unit with BindsTo= on a daemon, and the run might wait for it for ever. So the cluster starts instead.
+has_bound_unit_of_file() {
   bound=$(units_in "$daemons" BoundBy)
   is_any_in_file "$(without "$(those_not_active "$bound")" "$bound")"
 }
@@ -57,7 +57,7 @@ remove_handed_back() {
 }
 
 remove_stop_markers() {
-  keep_prerequisites_running
+  keep_wanted_units_running
   rm -f "$folder/waited.$boot" "$folder/first-start.$boot"
   # A run that is still in progress would take the end of a stop marker for a stop.
   if is_run_in_progress; then return 0; fi
@@ -68,8 +68,8 @@ remove_stop_markers() {
   for _ in first second; do with_retries systemctl stop --job-mode=ignore-dependencies "$(stop_marker_names '*')"; done
 }
 
-# A prerequisite with StopWhenUnneeded= may run only because the marker of corosync wants it.
-keep_prerequisites_running() {
+# A unit with StopWhenUnneeded= may run only because the marker of corosync wants it.
+keep_wanted_units_running() {
   is_active "$corosync_marker" || return 0
   has_kept=
   for unit in $(units_in "$corosync_marker" Wants); do

@@ -263,7 +263,7 @@ end_watch() {
   exit 0
 }
 
-# A run that somebody has stopped leaves its services listed as parked. A restart of pacemaker would undo their next stop.
+# A stopped run leaves its services listed as parked, so a restart of pacemaker would start one that somebody has stopped since.
 mark_running_services() {
   services=$(without "$daemons" "$(listed_with 'own( enabled)?( watched)?')")
   running=$(without "$(those_not_active "$services")" "$services")

@@ -323,7 +323,7 @@ async function waitIfBootHasRefused(
 
 async function keepNeeded(unit: string, context: RunContext): Promise<void> {
   const { ports } = context;
-  // The script ends the marker unless it knows that the file awaits this unit.
+  // The script ends corosync's stop marker if its record of the file lacks this unit.
   await recordUnitIdsOfFile(context);
   const awaitsReload = await preventStopWhenUnneeded([unit], ports);
   if (awaitsReload) await reloadUnlessHarmful(ports).catch(logError);

@@ -103,5 +103,5 @@ units/muster-fallback/hand-back.sh:
   shell-removal-starts-cluster:
     test: test/units/muster-fallback/hand-back.test.ts
     means: the removal of muster starts a waiting cluster without its prerequisites
-    code: has_bound_prerequisite || park_gated_jobs
+    code: has_bound_unit_of_file || park_gated_jobs
     becomes: ':'
