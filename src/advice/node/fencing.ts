@@ -12,7 +12,7 @@ import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { readDaemonEnvironmentFile } from '../../system/systemd/environment-file.ts';
 import type { UnitFacts } from '../../system/systemd/systemd.ts';
 import type { NodeFacts } from '../checks/node-facts.ts';
-import { staysDownEffect } from '../checks/result.ts';
+import { createHarmsPeersEffect, staysDownEffect, type NextBootEffect } from '../checks/result.ts';
 import {
   checkNotApplicable,
   checkPassed,
@@ -102,9 +102,10 @@ export async function checkSbdStartDelay(
   const time = delay === undefined ? 'for the msgwait of its disk' : formatDuration(delay);
   const waits = `sbd waits ${time} before it starts (SBD_DELAY_START in ${sbdFile})`;
   if (delay !== undefined && delay >= limit) {
-    const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
+    const { outcome, nextBoot } = predictFailedSbdStart(sbd);
+    const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). ${outcome}`;
     const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
-    return failedWithAlarms({ code: 'timeouts', severity: 'error', message, remedy, nextBoot: staysDownEffect });
+    return failedWithAlarms({ code: 'timeouts', severity: 'error', message, remedy, nextBoot });
   }
 
   const delayOutcome = delay === undefined ? judgeUnreadDelay(waits, limit) : checkPassed;
@@ -115,6 +116,14 @@ export async function checkSbdStartDelay(
     delayOutcome,
     passedWithAdvice(describeSbdGap(waits, sbdFile, (await node.quorum()).waitForAll)),
   ]);
+}
+
+/** A failed requirement holds back only a unit that is ordered after it, and sbd_remote is shipped without that order. */
+function predictFailedSbdStart({ name, before }: UnitFacts): { outcome: string; nextBoot: NextBootEffect } {
+  if (name !== sbdRemote || before.includes(pacemakerRemote))
+    return { outcome: 'pacemaker would never start', nextBoot: staysDownEffect };
+  const summary = 'this node would run resources without sbd';
+  return { outcome: 'pacemaker_remote would run without sbd', nextBoot: createHarmsPeersEffect(summary) };
 }
 
 function judgeUnreadDelay(waits: string, limit: Milliseconds): CheckOutcome {

@@ -31,6 +31,7 @@ export interface StopObjection {
   readonly remedy: string;
 }
 
+const memberDaemons = 'corosync pacemaker';
 const timeout = 10_000;
 const nodeNameTimeoutMs = 5000;
 /**
@@ -65,7 +66,7 @@ export async function findObjectionsToStop(
   const here = known?.here ?? [];
   const hasLocks = states.slice(daemons.length).some(isUp) || here.some(({ agent }) => lockAgents.includes(agent));
   const found = [
-    ...findResourceObjections(resources),
+    ...findResourceObjections(resources, remoteRuns ? 'pacemaker_remote' : memberDaemons),
     findQuorumObjection(quorum, known?.view, isCorosyncBroken),
     hasLocks ? await findLockObjection(here, ports.files) : undefined,
   ].filter(objection => objection !== undefined);
@@ -74,9 +75,12 @@ export async function findObjectionsToStop(
   );
 }
 
-function findResourceObjections(resources: ResourcesHere | UnknownState | undefined): (StopObjection | undefined)[] {
+function findResourceObjections(
+  resources: ResourcesHere | UnknownState | undefined,
+  daemons: string,
+): (StopObjection | undefined)[] {
   if (resources === undefined) return [];
-  if ('reason' in resources) return [createUnknownStateObjection(resources)];
+  if ('reason' in resources) return [createUnknownStateObjection(resources, daemons)];
   return [findUnmanagedObjection(resources.here), findPendingFencingObjection(resources.view)];
 }
 
@@ -218,10 +222,9 @@ export const pacemakerKnowsNoNodesReason: UnknownState = {
   reason: 'pacemaker knows no nodes, because its controller has not joined',
 };
 
-export function createUnknownStateObjection({ reason }: UnknownState): StopObjection {
+export function createUnknownStateObjection({ reason }: UnknownState, daemons = memberDaemons): StopObjection {
   const message = `muster cannot find out what a stop would do to the cluster: ${reason}`;
-  const remedy =
-    'check the daemons: systemctl status corosync pacemaker; check what is running here (processes, mounts, addresses); if it may be stopped, add --force';
+  const remedy = `check the daemons: systemctl status ${daemons}; check what is running here (processes, mounts, addresses); if it may be stopped, add --force`;
   return { code: 'unseen', message, remedy };
 }
 

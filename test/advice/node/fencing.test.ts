@@ -90,6 +90,18 @@ describe('the start delay of sbd', () => {
   });
 
   it.each([
+    [[], 'pacemaker_remote would run without sbd', 'harms-peers'],
+    [['pacemaker_remote.service'], 'pacemaker would never start', 'stays-down'],
+  ])('that times out on a remote node, with sbd_remote before %j: %s', async (before, outcome, effect) => {
+    const service = plainService({ timeoutStartMs: 90_000 });
+    const units = { 'sbd_remote.service': { unitFileState: 'enabled', before, service } };
+    const facts = factsWith({ file: 'services: [pacemaker_remote]', units, files: delayed('90') });
+    expect((await checkSbdStartDelay(facts)).results).toMatchObject([
+      { message: expect.stringContaining(outcome) as string, nextBoot: { is: effect } },
+    ]);
+  });
+
+  it.each([
     [89_000, 'passed'],
     [90_000, 'failed'],
     [undefined, 'cannot-know'],

@@ -29,3 +29,23 @@ test.each<[UnitState['activeState'], string[]]>([
   const objections = await host.clock.run(findObjectionsToStop(ports, new AbortController().signal));
   expect(objections.map(({ code }) => code)).toEqual(codes);
 });
+
+test('a remote node that gets no answer from the cluster names its own daemon', async () => {
+  const { ports, host, systemd } = createWorld({
+    needs: {},
+    units: [],
+    daemons: {},
+    cluster: { joins: 0 },
+    cmdline: '',
+  });
+  const stateOf = (unit: string): UnitState => ({
+    ...plainUnit(unit),
+    activeState: unit === 'pacemaker_remote.service' ? 'active' : 'inactive',
+  });
+  systemd.list = units => Promise.resolve(units.map(stateOf));
+
+  const objections = await host.clock.run(findObjectionsToStop(ports, new AbortController().signal));
+  expect(objections.map(({ remedy }) => remedy.split(';')[0])).toEqual([
+    'check the daemons: systemctl status pacemaker_remote',
+  ]);
+});
