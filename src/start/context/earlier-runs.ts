@@ -10,6 +10,8 @@ type Result =
   | 'cut-short'
   /** Somebody has run `muster skip` for a prerequisite. */
   | 'skipped'
+  /** A run has created a job for a prerequisite. The id of the job precedes the name. */
+  | 'own-job'
   /** A oneshot has had its turn, and has succeeded. */
   | 'finished'
   /** A unit has run and succeeded. systemd forgets that if no other unit refers to it. */

@@ -16,23 +16,25 @@ const earlyFailureMs: Milliseconds = 5000;
 
 type ResultsByUnit = ReadonlyMap<string, JobRequestResult>;
 
-/** Returns the first service of the cluster that would start with this unit even without the omittable ones. */
-export async function findClusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
+/** Returns the services of the cluster that this unit pulls in, apart from the omittable ones and what a service pulls in. */
+export async function findClusterServicesNeededBy(context: RunContext, unit: UnitFacts): Promise<UnitFacts[]> {
   const services = listServiceUnits(context.config);
   const seen = new Set([unit.name]);
   const omitted = listOmittableServices(context.config, unit);
+  const isService = ({ id }: UnitFacts): boolean => services.includes(id);
+  const found: UnitFacts[] = [];
   let level = [unit];
   while (level.length > 0 && seen.size < maxUnits) {
-    const found = level.find(({ id }) => services.includes(id));
-    if (found) return found.id;
-    const names = level.flatMap(facts =>
+    found.push(...level.filter(isService));
+    const others = level.filter(facts => !isService(facts));
+    const names = others.flatMap(facts =>
       listDependencies(facts).filter(name => facts !== unit || !omitted.includes(name)),
     );
     const unseen = [...new Set(names)].filter(name => !seen.has(name));
     for (const name of unseen) seen.add(name);
     level = await Promise.all(unseen.map(name => context.ports.systemd.unit(name)));
   }
-  return undefined;
+  return found;
 }
 
 /** If the unit itself is among the `omitted` ones, its start fails for a dependency. */

@@ -37,7 +37,9 @@ import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { listUnfinishedSlowServices } from '../services/slow-service.ts';
 import { requestUnitStart } from '../services/start-job.ts';
+import { listGivenUp, type WaitStatusByPrerequisite } from './decide-wait.ts';
 import { getOptionalJobsLimit, giveUpOptionalJobs, listJobsOfOptionalServices } from './optional-jobs.ts';
+import { cancelOwnJobs } from './own-jobs.ts';
 
 /**
  * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
@@ -58,10 +60,10 @@ export interface JobsAheadWatcher {
   recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
   /**
    * Stops waiting for the jobs of skipped prerequisites, and at the deadline for those of optional ones too. A boot
-   * that has timed out before also stops waiting for the jobs that delay only pacemaker. Returns true if corosync no
-   * longer waits for them.
+   * that has timed out before also stops waiting for the jobs that delay only pacemaker. Returns true if corosync now
+   * waits for fewer jobs.
    */
-  giveUp(isDeadline: boolean): Promise<boolean>;
+  giveUp(isDeadline: boolean, statuses: WaitStatusByPrerequisite): Promise<boolean>;
   /** Returns when `giveUp` stops waiting for the jobs of optional services, if that does not need the deadline. */
   getGiveUpTime(): Milliseconds;
 }
@@ -136,7 +138,11 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     delaysCorosync: () =>
       listUnitsAheadOfCorosync(context).some(unit => ahead.has(unit) && describeJob(unit).length > 0),
     recheckDuring: createJobRechecker(context, [...ahead, ...mayBeStopping], starting),
-    async giveUp(isDeadline) {
+    async giveUp(isDeadline, statuses) {
+      const unneeded = listBusy().filter(unit => !needed.includes(unit));
+      if (await cancelOwnJobs(context, unneeded, isDeadline ? [...statuses.keys()] : listGivenUp(statuses)))
+        return true;
+
       const dispensable = await readDispensableUnits(context, isDeadline);
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
       // After=. systemd would delay that service anyway.

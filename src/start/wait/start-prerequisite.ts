@@ -5,61 +5,40 @@
 import { createAbortScope, ignoreAbort, timedOut, untilAborted, withTimeout } from '../../lib/async.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import type { ObservationStatus, PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
-import { findResourceOfUnit } from '../../prerequisites/shared/left-to-resource.ts';
+import type { PrerequisiteAction, UnitToStart } from '../../prerequisites/condition.ts';
 import { skipOneshotsUnit } from '../../system/muster-units.ts';
 import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
-  hasQueuedStartJob,
   isAutoRestartPending,
   isInactive,
-  SystemdError,
   type FinishedJob,
-  type JobRequestResult,
   type Systemd,
-  type SystemdJob,
-  type SystemdRefusal,
   type UnitFacts,
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
 import { isBootRun, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
-import { RunStoppedError } from '../context/stop-controller.ts';
-import { startsInItsTurn } from '../gate/parking/parked-prerequisite.ts';
-import { reloadUnlessHarmful } from '../gate/parking/safe-reload.ts';
-import { preventStopWhenUnneeded } from '../gate/parking/stop-when-unneeded.ts';
-import { findBootJobBlockingStart, waitForBootJob } from '../gate/refused-start.ts';
-import { findClusterServiceNeededBy, listOmittableServices, requestUnitStartWithout } from '../gate/partial-start.ts';
 import { listUnitsRequestedWith } from '../gate/stops/stop-markers.ts';
 import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
 import { mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
-import { recordUnitIdsOfFile } from '../gate/unit-ids.ts';
+import { classifyStartJobResult, inferJobEnd } from '../services/start-job.ts';
+import { waitForUnitState } from '../services/unit-wait.ts';
 import {
-  classifyRefusedStart,
-  classifyStartJobResult,
-  findStoppingUnitBlockingStart,
-  inferJobEnd,
-} from '../services/start-job.ts';
-import { waitUntilUnitHasNoJob } from '../services/unit-wait.ts';
-import { findOneshotsToOmit, mayHaveStartedTooEarly, type PrerequisiteRequest } from './omitted-oneshots.ts';
+  isFailureOfJobAlone,
+  isUpWithoutJob,
+  startUnitOnce,
+  type StartHandle,
+  type StartResult,
+} from './prerequisite-request.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
-interface PrerequisiteHandle extends PrerequisiteRequest {
-  /** Records why the start of the prerequisite's unit has failed, so that the prerequisite's status shows it. */
-  readonly note: (text: string) => void;
+interface PrerequisiteHandle extends StartHandle {
   /**
    * False while muster waits for no prerequisite. muster then repeats no start or action, because a new systemd job
    * could only delay the cluster.
    */
   readonly isAwaited: () => boolean;
-  /** Aborts when the prerequisite is no longer watched. */
-  readonly signal: AbortSignal;
 }
-
-export type StartHandle = Omit<PrerequisiteHandle, 'isAwaited'>;
-
-/** It is undefined if no job was created for any other reason. */
-type StartResult = SystemdJob | 'would-start' | 'left-to-resource' | undefined;
 
 /**
  * The first pause before muster starts a prerequisite's failed unit again. The pauses stay within systemd's default
@@ -87,9 +66,8 @@ export async function repeatPrerequisiteAction(
 }
 
 /**
- * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met, or the unit needs the
- * cluster or belongs to it. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
- * after each failure, and after `systemctl isolate` has stopped it.
+ * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met or the unit belongs to the cluster.
+ * Resolves once muster has requested the start, postponed it or decided against it.
  */
 export async function startPrerequisiteUnit(
   context: RunContext,
@@ -97,10 +75,40 @@ export async function startPrerequisiteUnit(
   prerequisite: PrerequisiteHandle,
 ): Promise<'would-start' | undefined> {
   const started = await startUnitOnce(context, toStart, prerequisite);
-  if (started === 'would-start') return started;
-  if (isBootRun(context))
-    startAfterFailures(context, toStart, prerequisite, started).catch(ignoreAbort(prerequisite.signal));
+  if (started.is === 'would-start') return started.is;
+  if (!context.dryRun) continueStart(context, toStart, prerequisite, started).catch(ignoreAbort(prerequisite.signal));
   return undefined;
+}
+
+async function continueStart(
+  context: RunContext,
+  toStart: UnitToStart,
+  prerequisite: PrerequisiteHandle,
+  firstStart: StartResult,
+): Promise<void> {
+  const started = await startOnceServicesRun(context, toStart, prerequisite, firstStart);
+  if (isBootRun(context)) await startAfterFailures(context, toStart, prerequisite, started);
+}
+
+/** A request would bring up the services of the file that the unit needs, so it waits until they run. */
+async function startOnceServicesRun(
+  context: RunContext,
+  toStart: UnitToStart,
+  prerequisite: PrerequisiteHandle,
+  firstStart: StartResult,
+): Promise<StartResult> {
+  const { signal } = prerequisite;
+  const waitsWhile = (state: UnitState): boolean => !isUpWithoutJob(state);
+  let started = firstStart;
+  while (started.is === 'needs-service') {
+    await waitForUnitState(context, { unit: started.service, waitsWhile, deadlineAt: Infinity }, signal).catch(
+      ignoreSystemdError,
+    );
+    do await context.ports.clock.sleep(firstRetryDelayMs, signal);
+    while (!prerequisite.isAwaited());
+    started = await startUnitOnce(context, toStart, prerequisite);
+  }
+  return started;
 }
 
 async function startAfterFailures(
@@ -110,23 +118,21 @@ async function startAfterFailures(
   firstStart: StartResult,
 ): Promise<void> {
   const { signal } = prerequisite;
+  const retry: PrerequisiteHandle = { ...prerequisite, isRetry: true };
   let started = firstStart;
   for (let pause = firstRetryDelayMs; ; pause = Math.min(maxRetryDelayMs, 2 * pause)) {
     const requestedAt = context.ports.clock.now();
-    const ended = typeof started === 'object' ? started.ended.catch(logError) : undefined;
-    const end = ended && (await untilAborted(ended, signal));
-    // The first request may have left out a scan that the condition of the unit needs.
-    const mayLackScan = started === firstStart && wasSkipped(end) && mayHaveStartedTooEarly(context, prerequisite);
-    // The resource may start on this node, or the peers may bring a CIB without it.
-    const due =
-      mayLackScan || started === 'left-to-resource'
-        ? 'after-pause'
-        : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
+    const end = started.is === 'queued' ? await untilAborted(started.job.ended.catch(logError), signal) : undefined;
+    // No signal announces that a condition of the unit has come true, or that the peers have brought a CIB without the resource.
+    const needsPolling = (prerequisite.isRequired && wasSkipped(end)) || started.is === 'left-to-resource';
+    const due = needsPolling
+      ? 'after-pause'
+      : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
     if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
     while (!prerequisite.isAwaited() || (await wouldUndoStop(context, toStart.unit, prerequisite, requestedAt)))
       await context.ports.clock.sleep(pause, signal);
-    started = await startUnitOnce(context, toStart, { ...prerequisite, isRetry: true });
+    started = await startOnceServicesRun(context, toStart, retry, await startUnitOnce(context, toStart, retry));
   }
 }
 
@@ -164,8 +170,12 @@ async function findDependencyStoppedSince(
   const readUnit = createCachedUnitReader(systemd);
   const [, ...dependencies] = await findReachableUnits([unit], readUnit, listUnitsRequestedWith);
   for (const facts of await Promise.all(dependencies.map(readUnit))) {
-    const hasGoneDown = facts.activeState === 'inactive' && facts.job === undefined && facts.activeExitAt > since;
-    if (!hasGoneDown || facts.stopWhenUnneeded || !mayHaveBeenStopped(await systemd.details(facts.name))) continue;
+    if (
+      !hasGoneDownSince(facts, since) ||
+      facts.stopWhenUnneeded ||
+      !mayHaveBeenStopped(await systemd.details(facts.name))
+    )
+      continue;
     if (await isDownByRequest(facts, facts.activeExitAt, [], systemd)) return facts.name;
   }
   return undefined;
@@ -175,7 +185,7 @@ async function findDependencyStoppedSince(
 type StartTime = 'now' | 'after-pause';
 
 /**
- * Resolves when the unit has failed or appeared, or an isolate has stopped it. A restarted muster.service may last long,
+ * Resolves when the unit has failed, can be loaded, or has gone down without a request for it. A restarted muster.service may last long,
  * so there it also resolves after each deadline, as a restart would. That repeats a start that systemd has refused or
  * somebody has cancelled.
  */
@@ -186,17 +196,17 @@ async function waitUntilStartIsDue(
   signal: AbortSignal,
 ): Promise<StartTime> {
   const result = end?.result === 'lost' ? (await inferJobEnd(context, end, requestedAt)).result : end?.result;
-  // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
-  if (result === 'dependency' || result === 'timeout') return 'after-pause';
+  if (isFailureOfJobAlone(result)) return 'after-pause';
 
   const { unitStates, config, ports } = context;
   using listening = createAbortScope(signal);
   const due = Promise.withResolvers<StartTime>();
   unitStates.follow([unit]).catch(logError);
-  const checkForIsolate = async (): Promise<void> => {
+  const checkCauseOfStop = async (): Promise<void> => {
     if (await hasIsolatedSince(context, requestedAt)) due.resolve('after-pause');
+    else if (await hasSystemdStoppedSince(unit, requestedAt, ports.systemd)) due.resolve('after-pause');
   };
-  unitStates.when(unit, isInactive, () => void checkForIsolate().catch(logError), listening.signal);
+  unitStates.when(unit, isInactive, () => void checkCauseOfStop().catch(logError), listening.signal);
   const resolveWhenLoaded = (): void =>
     unitStates.when(
       unit,
@@ -204,7 +214,7 @@ async function waitUntilStartIsDue(
       () => due.resolve('now'),
       listening.signal,
     );
-  unitStates.when(unit, state => state.loadState === 'not-found', resolveWhenLoaded, listening.signal);
+  unitStates.when(unit, state => state.loadState !== 'loaded', resolveWhenLoaded, listening.signal);
   // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
   if (result !== 'canceled') {
     const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !isAutoRestartPending(state);
@@ -215,6 +225,16 @@ async function waitUntilStartIsDue(
   return time === timedOut ? 'after-pause' : time;
 }
 
+/** systemd stops an idle automounted file system, and a unit whose device or other dependency has gone. */
+async function hasSystemdStoppedSince(unit: string, since: Milliseconds, systemd: Systemd): Promise<boolean> {
+  const facts = await systemd.unit(unit);
+  return hasGoneDownSince(facts, since) && !(await isDownByRequest(facts, facts.activeExitAt, [], systemd));
+}
+
+function hasGoneDownSince({ activeState, job, activeExitAt }: UnitFacts, since: Milliseconds): boolean {
+  return activeState === 'inactive' && job === undefined && activeExitAt > since;
+}
+
 /**
  * True if systemd has queued the jobs of the boot again while the cluster waits. Most of them merge with the jobs behind
  * the gate, but that of muster-once.service is new each time.
@@ -223,108 +243,4 @@ async function hasIsolatedSince({ ports, progress }: RunContext, since: Millisec
   if (!progress.hasRequestedNothing) return false;
   const { job, conditionAt } = await ports.systemd.unit(skipOneshotsUnit);
   return job !== undefined || conditionAt > since;
-}
-
-/** Asks systemd once to start a prerequisite's unit. Waits while D-Bus is down. */
-export async function startUnitOnce(
-  context: RunContext,
-  { unit, check }: UnitToStart,
-  prerequisite: StartHandle,
-): Promise<StartResult> {
-  const { note, signal } = prerequisite;
-  let triedBeforeRequestAt: Milliseconds = Infinity;
-  for (;;) {
-    try {
-      const { status } = await check(signal);
-      if (isStartPointless(status, context)) return undefined;
-
-      const facts = await context.ports.systemd.unit(unit);
-      // systemd may have carried out a request without a reply, and the unit must not run twice.
-      if (facts.conditionAt > triedBeforeRequestAt) return undefined;
-      const cluster = await findClusterServiceNeededBy(context, facts);
-      if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
-      else if (await findResourceOfUnit(facts, context.ports, signal)) return 'left-to-resource';
-      else if (context.dryRun) return 'would-start';
-      else if (!(await startsInItsTurn(facts, context))) {
-        if (facts.stopWhenUnneeded) await keepNeeded(facts.id, context);
-        triedBeforeRequestAt = facts.conditionAt;
-        return await startUnit(context, facts, check, prerequisite);
-      }
-    } catch (error) {
-      if (signal.aborted || error instanceof RunStoppedError) return undefined;
-      if (!(error instanceof SystemdError)) throw error;
-      if (error.isTransient) continue;
-      note(`muster could not start ${unit}: ${error.message}`);
-    }
-    return undefined;
-  }
-}
-
-/** A dry run also promises no start that cannot help, as of a masked unit. */
-function isStartPointless(status: ObservationStatus, { dryRun }: RunContext): boolean {
-  return status === 'met' || (dryRun && status === 'broken');
-}
-
-async function startUnit(
-  context: RunContext,
-  facts: UnitFacts,
-  check: UnitToStart['check'],
-  prerequisite: StartHandle,
-): Promise<SystemdJob | undefined> {
-  const { note, signal } = prerequisite;
-  const { name: unit } = facts;
-  const sendRequest = async (): Promise<JobRequestResult | undefined> => {
-    const finished = await findOneshotsToOmit(context, facts, prerequisite);
-    // An earlier job may have ended meanwhile, and the unit must not run twice.
-    if ((await check(signal)).status === 'met') return undefined;
-    return requestUnitStartWithout(
-      [...listOmittableServices(context.config, facts), ...finished],
-      context,
-      facts,
-      signal,
-    );
-  };
-  // A request beside the job of the boot would run the finished oneshots of that start again.
-  const followsJob = hasQueuedStartJob(facts) && !mayHaveStartedTooEarly(context, prerequisite);
-  let request = followsJob ? { job: await context.ports.systemd.follow(unit) } : await sendRequest();
-  while (request && 'refused' in request) {
-    const stoppingUnit = await findStoppingUnitBlockingStart(context, request.refused);
-    if (stoppingUnit !== undefined) {
-      note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
-      await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
-    } else if (!(await waitIfBootHasRefused(context, request.refused, signal))) {
-      note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
-      return undefined;
-    }
-    request = await sendRequest();
-  }
-
-  if (request === undefined) return undefined;
-
-  const noteEnd = (end: FinishedJob) => {
-    // Explain a failed start only if the unit is `inactive`. If it is `failed`, the prerequisite's check already
-    // reports that.
-    if (end.unit.activeState !== 'inactive') return;
-    const verdict = classifyStartJobResult(end);
-    if (verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);
-  };
-  request.job.ended.then(noteEnd, logError);
-  return request.job;
-}
-
-async function waitIfBootHasRefused(
-  context: RunContext,
-  refusal: SystemdRefusal,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const blocker = await findBootJobBlockingStart(context, refusal);
-  return blocker !== undefined && (await waitForBootJob(context, blocker, Infinity, signal));
-}
-
-async function keepNeeded(unit: string, context: RunContext): Promise<void> {
-  const { ports } = context;
-  // The script ends corosync's stop marker if its record of the file lacks this unit.
-  await recordUnitIdsOfFile(context);
-  const awaitsReload = await preventStopWhenUnneeded([unit], ports);
-  if (awaitsReload) await reloadUnlessHarmful(ports).catch(logError);
 }

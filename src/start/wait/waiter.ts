@@ -173,7 +173,7 @@ export class PrerequisiteWaiter {
       reporter.reportJobs(jobs);
       if (jobs.length > 0) {
         const isDeadline = ports.clock.now() >= deadlineAt;
-        if (await jobsAhead.giveUp(isDeadline)) continue;
+        if (await jobsAhead.giveUp(isDeadline, statuses)) continue;
         if (isDeadline) return { is: 'ended', ending: await createBlockedByJobsEnding(context, jobs) };
         wokenAt = await jobsAhead.recheckDuring(this.#sleep(Math.min(deadlineAt, jobsAhead.getGiveUpTime())));
         continue;

@@ -14,12 +14,8 @@ import { getClusterStackState, isBootRun, wasRestartedBySystemd, type RunContext
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { checkGraceMs, type PrerequisiteSnapshot, type PrerequisiteWaitStatus } from './decide-wait.ts';
-import {
-  repeatPrerequisiteAction,
-  startPrerequisiteUnit,
-  startUnitOnce,
-  type StartHandle,
-} from './start-prerequisite.ts';
+import { startUnitOnce, type StartHandle } from './prerequisite-request.ts';
+import { repeatPrerequisiteAction, startPrerequisiteUnit } from './start-prerequisite.ts';
 
 export const notCheckedYetObservation: Observation = { status: 'unknown', reason: 'not checked yet' };
 /**
@@ -65,6 +61,8 @@ export class PrerequisiteWatcher {
    * for it.
    */
   #failure: Observation | undefined;
+  /** True if the job of its only unit has failed, for example because of a requirement. */
+  #hasJobFailed = false;
   #isChecking = false;
   /** True if a prerequisite ahead of this one was not met at once. */
   #hasWaited = false;
@@ -200,13 +198,24 @@ export class PrerequisiteWatcher {
 
   async #startOnDemand(unit: UnitToStart): Promise<void> {
     const started = await startUnitOnce(this.#context, unit, this.#startHandle);
-    if (started === 'would-start') await this.#skipInDryRun(startedByMuster);
+    if (started.is === 'would-start') await this.#skipInDryRun(startedByMuster);
   }
 
   get #startHandle(): StartHandle {
-    const { name, required } = this.prerequisite;
+    const { name, required, spec } = this.prerequisite;
     const isDeferred = findDeferredPrerequisites(this.#context.config).has(name);
-    return { note: this.#note, isRequired: required, isDeferred, hasWaited: this.#hasWaited, signal: this.#end.signal };
+    const onJobFailed = (): void => {
+      this.#hasJobFailed = spec.kind === 'unit';
+    };
+    return {
+      name,
+      note: this.#note,
+      onJobFailed,
+      isRequired: required,
+      isDeferred,
+      hasWaited: this.#hasWaited,
+      signal: this.#end.signal,
+    };
   }
 
   readonly #note = (text: string): void => {
@@ -233,9 +242,12 @@ export class PrerequisiteWatcher {
     if (this.prerequisite.required || !isBootRun(this.#context) || !this.#condition.starts?.length) return seen;
     // An entry with its own timeout says how long the further starts are worth waiting for.
     if (this.prerequisite.timeout !== undefined && this.prerequisite.spec.kind === 'unit') return seen;
-    if (seen.status === 'met') this.#failure = undefined;
-    else if (seen.status === 'broken' || seen.reasonCode === 'started-again')
+    if (seen.status === 'met') {
+      this.#failure = undefined;
+      this.#hasJobFailed = false;
+    } else if (seen.status === 'broken' || seen.reasonCode === 'started-again' || this.#hasJobFailed) {
       this.#failure = { ...seen, status: 'broken' };
+    }
     return this.#failure ?? seen;
   }
 

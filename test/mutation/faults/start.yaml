@@ -630,21 +630,23 @@ src/start/wait/watchlist.ts:
     means: what is not in the file any more is polled until the run ends
     code: PrerequisiteWatcher.end(this.#filter(watch => watch !== watches.get(watch.name)));
     becomes: ''
-src/start/wait/start-prerequisite.ts:
+src/start/wait/prerequisite-request.ts:
   test: test/start/wait/start-prerequisite/start-prerequisite.test.ts
   cluster-through-the-back-door:
     means: '`start: true` of a unit that requires pacemaker starts the cluster before its prerequisites hold'
-    code: if (cluster !== undefined)
+    code: if (missing)
     becomes: if (false)
   dry-run-starts-unit:
     means: a dry run starts a unit
-    code: else if (context.dryRun) return 'would-start';
+    code: "if (context.dryRun) return { is: 'would-start' };"
     becomes: ''
+src/start/wait/start-prerequisite.ts:
+  test: test/start/wait/start-prerequisite/start-prerequisite.test.ts
   failed-unit-left-down:
     means: a login that the array has refused once is not tried again before the deadline
-    code: if (isBootRun(context)) startAfterFailures(
-    becomes: if (false) startAfterFailures(
+    code: if (isBootRun(context)) await startAfterFailures(
+    becomes: if (false) await startAfterFailures(
   job-while-nothing-waits:
     means: a new job of an optional unit delays a cluster whose prerequisites are met
-    code: while (!prerequisite.isAwaited()
-    becomes: while (false
+    code: while (!prerequisite.isAwaited() ||
+    becomes: while (

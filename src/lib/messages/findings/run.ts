@@ -12,7 +12,7 @@ export const runFindings = {
     'Check `df /var/lib/muster/guard` and `findmnt -T /var/lib/muster/guard`. Then run `systemctl restart muster-guard.service`, or `muster up` if the cluster is down.',
   ),
   'job-given-up': defineWarningFinding(
-    'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it. muster also warns if a job has delayed only pacemaker for minutes. That job may need corosync, so muster started corosync beside it. A job that delays only an optional service, or one with `evenIfHeld`, is given up at the deadline, or after the `startTimeout` of that service.',
+    'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it. muster also warns if a job has delayed only pacemaker for minutes. That job may need corosync, so muster started corosync beside it. A job that delays only an optional service, or one with `evenIfHeld`, is given up at the deadline, or after the `startTimeout` of that service. muster also cancels its own job for a prerequisite that the cluster no longer waits for.',
     'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`, or `After=corosync.service` if it needs corosync.',
   ),
   'failed-units': defineNoteFinding(

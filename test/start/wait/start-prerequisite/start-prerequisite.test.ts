@@ -161,13 +161,14 @@ describe('start: true at boot', () => {
   const fails = { takes: 1000, ends: { exitStatus: 3 } };
   const works = { takes: 1000 };
   const starts = (...times: readonly number[]) => times.map(time => `${time}s start store`);
+  const retries = (...times: readonly number[]) => times.flatMap(time => [`${time}s reset store`, ...starts(time)]);
 
   schedules([
     {
       title: 'starts a failed unit again, with pauses that grow to 10 s',
       trigger: 'boot',
       needs: { store: started({ starts: [fails, fails, fails, fails, fails, works] }) },
-      comes: [...starts(0, 3, 8, 17, 28, 39), ...bringsUp('40s')],
+      comes: [...starts(0), ...retries(3, 8, 17, 28, 39), ...bringsUp('40s')],
       neverTells: ['prerequisite-broken'],
     },
     {
@@ -175,20 +176,20 @@ describe('start: true at boot', () => {
       trigger: 'boot',
       deadline: '6s',
       needs: { store: started({ starts: [fails] }) },
-      comes: [...starts(0, 3), ...onlyPcsd('6s', 'late 124')],
+      comes: [...starts(0), ...retries(3), ...onlyPcsd('6s', 'late 124')],
       says: /store\.service exited with an error \(status 3\), and muster starts it again/,
     },
     {
       title: 'starts an optional unit again while something else is awaited, but does not wait for it',
       trigger: 'boot',
       needs: { lun: event('met 5s'), store: started({ starts: [fails, { takes: 120_000 }] }, { required: false }) },
-      comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
+      comes: [...starts(0), ...retries(3), ...bringsUp('5s', 'degraded')],
     },
     {
       title: 'waits for further starts of an optional unit until its own timeout',
       trigger: 'boot',
       needs: { store: started({ starts: [fails, { takes: 120_000 }] }, { required: false, timeout: '5s' }) },
-      comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
+      comes: [...starts(0), ...retries(3), ...bringsUp('5s', 'degraded')],
     },
     {
       title: 'does not wait for an optional combination with such a unit either',
@@ -200,7 +201,7 @@ describe('start: true at boot', () => {
           spec: name => ({ kind: 'all', settings: { parts: [started().spec(name)] } }),
         },
       },
-      comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
+      comes: [...starts(0), ...retries(3), ...bringsUp('5s', 'degraded')],
     },
     {
       title: 'does not undo the stop of an administrator',
@@ -208,7 +209,7 @@ describe('start: true at boot', () => {
       deadline: '30s',
       needs: { store: started({ starts: [fails, { takes: 120_000 }] }) },
       happens: { '5s': ({ systemd }) => systemd.administrator.stop('store.service') },
-      comes: [...starts(0, 3), ...onlyPcsd('30s', 'late 124')],
+      comes: [...starts(0), ...retries(3), ...onlyPcsd('30s', 'late 124')],
     },
     {
       title: 'leaves a unit down that was stopped after its start, and says how to start it',

@@ -1,0 +1,40 @@
+/** The unit of a prerequisite is ordered before a daemon, and its start hangs. */
+import { expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { boot, lateBy, reportOf, runRepeatedly } from '../gate/support/boot.ts';
+import { dataEntry, fails, startsStore, store } from './support/store.ts';
+
+const optional = ', required: false, timeout: 30s';
+const hangs: VirtualUnit = { name: store, type: 'oneshot', before: [corosync], starts: [{ ends: 'never' }] };
+const hangsInRetry: VirtualUnit = { ...hangs, starts: [fails, { ends: 'never' }] };
+
+test.each([corosync, pacemaker])('a retry delays %s only until the timeout', async daemon => {
+  const enabled = [{ ...hangsInRetry, before: [daemon] }];
+  const node = await lateBy(10_000, { file: startsStore(optional, dataEntry), enabled });
+  await node.run('up');
+  expect(node.startsOf(pacemaker)[0]).toBeGreaterThan(30_000);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(35_000);
+  expect(await reportOf(node)).toContain('the start of store.service did not end');
+});
+
+test('a further run cancels the job of an earlier one', async () => {
+  const node = await lateBy(700_000, { file: startsStore(optional, dataEntry), units: [hangs] });
+  expect(await runRepeatedly(node)).toEqual([124, 0]);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(705_000);
+});
+
+test('an entry that only a later service requires delays the cluster until the deadline', async () => {
+  const file = startsStore('', `${dataEntry}services: [corosync, pacemaker, { unit: app, requires: [store] }]`);
+  const node = await lateBy(10_000, { file, units: [hangs, { name: 'app.service' }] });
+  await node.run('up');
+  expect(node.startsOf(pacemaker)[0]).toBeGreaterThan(600_000);
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(605_000);
+});
+
+test('the job of the boot stays, as on an enabled node', async () => {
+  const node = await boot({ file: startsStore(optional), enabled: [hangs] });
+  await node.run('up');
+  expect(await node.queued(store)).toEqual([store]);
+  expect(node.startsOf(corosync)).toEqual([]);
+});
