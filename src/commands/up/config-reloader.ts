@@ -43,7 +43,7 @@ export class ConfigFileReloader {
 
   /** Returns the handler for SIGHUP, which reloads muster.yaml at once. */
   createHangupHandler(requests: AdminRequestQueue): () => void {
-    return coalesceCalls(async () => this.#passToRun(await loadCallerConfig(this.#context), requests, false));
+    return coalesceCalls(async () => this.#passToRun(await loadCallerConfig(this.#context), requests));
   }
 
   /**
@@ -53,7 +53,7 @@ export class ConfigFileReloader {
     const { givenFile, host } = this.#context;
     const changed = coalesceCalls(async () => {
       const loaded = await this.#loadWhenSettled(runEnded).catch(ignoreAbort(runEnded));
-      if (loaded && !runEnded.aborted) this.#passToRun(loaded, requests, true);
+      if (loaded && !runEnded.aborted) this.#passToRun(loaded, requests);
     });
     const paths = givenFile === undefined ? [defaultConfigPath, `${configFragmentFolder}/*`] : [givenFile];
     for (const path of [...paths, defaultCorosyncConfPath])
@@ -82,15 +82,11 @@ export class ConfigFileReloader {
    * Passes the reloaded muster.yaml to the current run. If it is invalid, muster shows all problems and keeps the
    * current settings.
    */
-  #passToRun(
-    { config, diagnostics, sources }: LoadConfigResult,
-    requests: AdminRequestQueue,
-    mayRestart: boolean,
-  ): void {
+  #passToRun({ config, diagnostics, sources }: LoadConfigResult, requests: AdminRequestQueue): void {
     this.#lastContent = serialise({ sources, config });
     if (config) {
       this.reloadedSources = sources;
-      requests.submit({ is: 'reload', config, mayRestart });
+      requests.submit({ is: 'reload', config });
       return;
     }
 

@@ -7,11 +7,8 @@ import type { ChangeNotifier } from './change-notifier.ts';
 type AdminRequest =
   /** The run continues without a prerequisite. `by` names the user who asked for that. */
   | { readonly is: 'skip'; readonly name: string; readonly by: string }
-  /**
-   * muster.yaml was reloaded and is valid. With `mayRestart`, muster exits and systemd restarts it if the current run
-   * cannot apply a change.
-   */
-  | { readonly is: 'reload'; readonly config: Config; readonly mayRestart?: boolean }
+  /** muster.yaml was reloaded and is valid. A new run begins if the current one cannot apply a change. */
+  | { readonly is: 'reload'; readonly config: Config }
   /** The file was read again, and is invalid. The run only reports that. */
   | { readonly is: 'keep'; readonly reason: string; readonly problems: readonly string[] };
 

@@ -313,7 +313,7 @@ export class PrerequisiteWaiter {
       if (request.is !== 'reload') continue;
 
       const unreloadable = findUnreloadableChanges(this.#context.config, request.config);
-      if (unreloadable.length > 0 && request.mayRestart && this.#context.progress.hasRequestedNothing) {
+      if (unreloadable.length > 0 && this.#context.progress.hasRequestedNothing) {
         const reason = `${unreloadable.join(' and ')} changed, so muster begins again with the new settings`;
         return { is: 'ended', ending: { outcome: 'late', reason, advice: '' } };
       }

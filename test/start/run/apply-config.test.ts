@@ -100,11 +100,10 @@ describe('a file that is read again while the run waits', () => {
       tells: ['prerequisite-watched data 0s', 'config-reloaded 5s'],
     },
     {
-      title: 'with other services is not taken over at all',
+      title: 'with other services ends the run',
       needs: { data, san: event('lost, met 12s') },
       happens: { '5s': reload({ data }, { services: ['corosync.service'] }) },
-      comes: started(12),
-      tells: ['config-kept 5s', 'gate-passed 12s'],
+      comes: ['5s start pcsd', '6.7s late 124'],
       neverTells: ['config-reloaded', 'prerequisite-skipped'],
     },
     {

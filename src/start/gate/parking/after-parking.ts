@@ -68,11 +68,10 @@ export class ParkedUnitStarter {
   /** A unit starts without the cluster if corosync cannot start, or if a prerequisite waits for the unit. */
   async readWhichStartWithoutCluster(): Promise<(parked: ParkedUnit) => boolean> {
     const awaited = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
-    const isAwaited = ({ unit, isLate }: ParkedUnit): boolean => awaited.has(unit) && !isLate;
     const isDueWithoutCorosync = this.#isFailureExpected ? await this.#providers.readWhichMayStart() : () => false;
     return entry => {
       if (entry.role === 'own' || entry.role === 'needs') return false;
-      return isAwaited(entry) || isDueWithoutCorosync(entry);
+      return awaited.has(entry.unit) || isDueWithoutCorosync(entry);
     };
   }
 
