@@ -238,8 +238,13 @@ lacks_run() {
   [ "$(property muster.service ActiveEnterTimestampMonotonic)" -lt "${gate_started_at:-0}" ] && ! was_stop_requested
 }
 
+# `muster down` stops the later services first, so the daemons have no stop jobs yet.
+is_node_being_stopped() {
+  grep -qs '"verb":"down"' "$folder/lock" && is_run_in_progress
+}
+
 end_watch() {
-  if is_gate_ending || is_takeover_under_way; then return 0; fi
+  if is_gate_ending || is_takeover_under_way || is_node_being_stopped; then return 0; fi
   if lacks_run && with_retries systemctl restart --no-block muster.service; then return 0; fi
   # Between two invocations, no process of muster learns of a request to stop.
   if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi

@@ -1,4 +1,4 @@
-import { pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { clusterDaemonUnits, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
@@ -24,7 +24,8 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
   if (!context.isPrivileged && !dryRun)
     throw createNeedsRootError('muster down stops system services', 'muster down --dry-run');
 
-  const request = { services: await loadServicesToStop(context), dryRun, force, strict, mayStop };
+  const services = await loadServicesToStop(context);
+  const request = { services, dryRun, force, strict, mayStop, leavesBootAlone: await isBesideBoot(context, services) };
   if (strict && !force) {
     const refusal = await context.withPorts(ports =>
       refuseUnsafeStopDuringBoot(context, ports, new AbortController().signal),
@@ -37,16 +38,24 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
   return stopUnderLock(context, request);
 }
 
+/** The wait of the boot goes on if another file lists no daemon. That run keeps the lock then. */
+async function isBesideBoot(context: CommandContext, services: ConfiguredServiceUnits): Promise<boolean> {
+  if (context.bus === 'user' || context.usesBootFile) return false;
+  if (services.some(({ unit }) => clusterDaemonUnits.includes(unit))) return false;
+  return context.withPorts(isMusterServiceStarting);
+}
+
 async function stopUnderLock(context: CommandContext, request: NodeStopRequest): Promise<number> {
-  const { dryRun } = request;
+  const { dryRun, leavesBootAlone } = request;
+  const needsLock = !dryRun && !leavesBootAlone;
   let lock: { release(): void } | undefined;
   const isBootIdle = (): Promise<boolean> => isBootIdleBesideCluster(context, request.services);
   const takeLock = async (): Promise<void> => {
     lock = await acquireRunLock(context, 'down', { evenIfStarted: await isBootIdle() });
   };
   // Taking the lock ends the run of muster.service. If the stop is refused, that run must still start the later services.
-  const locksLate = !dryRun && (await isBootIdle());
-  if (!dryRun && !locksLate) lock = await acquireRunLock(context, 'down');
+  const locksLate = needsLock && (await isBootIdle());
+  if (needsLock && !locksLate) lock = await acquireRunLock(context, 'down');
 
   const stopRequest = locksLate ? { ...request, takeLock } : request;
   try {

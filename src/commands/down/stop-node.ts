@@ -42,6 +42,7 @@ export interface NodeStopRequest extends NodeStopPolicy {
   readonly services: ConfiguredServiceUnits;
   readonly dryRun: boolean;
   readonly force: boolean;
+  readonly leavesBootAlone: boolean;
   /** Set if the caller does not hold the lock yet. It is called once nothing speaks against the stop. */
   readonly takeLock?: () => Promise<void>;
 }
@@ -88,11 +89,12 @@ export async function stopNode(
   signal: AbortSignal,
 ): Promise<NodeStopResult> {
   const { services, dryRun, takeLock } = request;
+  const endsBoot = !dryRun && !request.leavesBootAlone;
   const strict = request.strict && !request.force;
   // Remove the cluster daemons' start jobs that are still queued from the boot, behind muster-gate.service. Otherwise
   // they could start the cluster after `muster down`.
   const parkBootJobs = async () => {
-    if (!dryRun && context.bus === 'system') await keepClusterDown(services, ports, { isBrief: true });
+    if (endsBoot && context.bus === 'system') await keepClusterDown(services, ports, { isBrief: true });
   };
   // A stop that may be refused while the boot waits must leave that boot as it is.
   const sparesBoot = strict || takeLock !== undefined;
@@ -107,7 +109,7 @@ export async function stopNode(
 
   await takeLock?.();
   if (sparesBoot) await parkBootJobs();
-  if (!dryRun) await withdrawBootUnit(context, ports);
+  if (endsBoot) await withdrawBootUnit(context, ports);
   const survey = sparesBoot ? await surveyServices(services, ports) : before;
   if (survey.isAllDown) return { ...assessed, ...reportAllDown(context, survey) };
   if (dryRun) return { ...assessed, ...describeStop(context, survey) };

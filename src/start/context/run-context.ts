@@ -180,6 +180,9 @@ export const listConfiguredDaemons = (config: Config): string[] =>
  */
 export const isBootRun = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
 
+/** True for muster.service, and for a typed run that has taken over its wait. */
+export const isOfBoot = (context: RunContext): boolean => isBootRun(context) || context.progress.hasTakenOverBoot;
+
 /** True for a typed run with `--config` or `--user`. */
 export const usesOtherFile = (run: RunSettings): boolean => !isBootRun(run) && !run.usesBootFile;
 

@@ -10,11 +10,12 @@ import { ChangeNotifier } from '../context/change-notifier.ts';
 import {
   getClusterStackState,
   isGateShut,
+  isOfBoot,
   listConfiguredDaemons,
   listServiceUnits,
   type RunContext,
 } from '../context/run-context.ts';
-import { willSystemdRestartMuster, type RunEnding } from '../run/ending.ts';
+import { isRetriedAtBoot, type RunEnding } from '../run/ending.ts';
 import { comesBeforeDaemons, letServicePassGate } from '../services/queued-job-order.ts';
 import type { BootWaitTracker } from './boot-wait.ts';
 import { decideGateAction, type GateAction, type GateState } from './decide-gate.ts';
@@ -127,7 +128,7 @@ export class GateMonitor {
   }
 
   async finishWithoutCluster(ending: RunEnding): Promise<void> {
-    const willRestart = willSystemdRestartMuster(this.#context, ending);
+    const willRestart = isOfBoot(this.#context) && isRetriedAtBoot(ending);
     if (!willRestart) this.#parkedStarter.expectedFailure = undefined;
     this.#parkedStarter.blockedByJobsSince = undefined;
     if (this.phase.is === 'passing') this.phase = { is: 'waiting' };

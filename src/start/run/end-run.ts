@@ -3,6 +3,7 @@ import { findAbandonedDlmLockspace } from '../../cluster/storage/dlm.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Finding } from '../../lib/messages/findings/findings.ts';
 import { formatLabelledList, joinClauses, maxListedNames } from '../../lib/text/phrasing.ts';
+import { musterServiceUnit } from '../../system/muster-units.ts';
 import { SystemdError } from '../../system/systemd/systemd.ts';
 import { getStartTime, isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
@@ -88,9 +89,17 @@ async function stopCorosyncUnlessHandedOver(activeRun: ActiveRun, ending: RunEnd
   const { context } = activeRun;
   const { outcome, keepsCorosync, lostSystemd } = ending;
   if (keepsCorosync || (outcome === 'interrupted' && (await isRestartQueued(context)))) return;
+  if (await isContinuedByBoot(context, ending)) return;
   // The fallback starts the parked daemons if muster cannot go on, but it would take a stop for somebody's request.
   if (lostSystemd && isBootRun(context) && (await readParkedDaemons(context.ports)).length > 0) return;
   await stopLoneCorosync(activeRun, ending);
+}
+
+/** muster.service continues within seconds, and would take a stop of corosync for a reason to repeat the oneshots. */
+async function isContinuedByBoot({ progress, ports }: RunContext, ending: RunEnding): Promise<boolean> {
+  const isUnfinished = ending.outcome === 'interrupted' || isRetriedAtBoot(ending);
+  if (!progress.hasTakenOverBoot || !isUnfinished) return false;
+  return (await ports.systemd.list([musterServiceUnit])).some(({ activeState }) => activeState === 'activating');
 }
 
 function reportSkippedServices(context: RunContext, ending: RunEnding): void {

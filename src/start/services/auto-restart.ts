@@ -16,7 +16,13 @@ import {
   type UnitFacts,
 } from '../../system/systemd/systemd.ts';
 import { ChangeNotifier } from '../context/change-notifier.ts';
-import { isBootRun, listConfiguredDaemons, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import {
+  isBootRun,
+  isOfBoot,
+  listConfiguredDaemons,
+  listServiceUnits,
+  type RunContext,
+} from '../context/run-context.ts';
 import type { StopRequestWatcher } from '../gate/stops/stop-requests.ts';
 import { createUnitFailureEnding, type RunEnding } from '../run/ending.ts';
 import { isBootWithRunningDaemons, isDownWithoutRestart } from '../verify/service-failure.ts';
@@ -59,12 +65,11 @@ export async function waitForAutoRestarts(
 }
 
 function isFollowed(context: RunContext, service: Service): boolean {
-  if (!isBootRun(context) || !blocksNextServices(service)) return false;
+  if (!isOfBoot(context) || !blocksNextServices(service)) return false;
   const { config } = context;
   const { unit } = service;
-  return (
-    unit === getResourceManagerUnit(config) || comesBeforeDaemons(unit, config) || comesBetweenDaemons(unit, config)
-  );
+  if (comesBeforeDaemons(unit, config)) return isBootRun(context);
+  return unit === getResourceManagerUnit(config) || comesBetweenDaemons(unit, config);
 }
 
 /** Returns undefined for as long as muster follows a service that systemd has not given up. */

@@ -5,7 +5,7 @@
 import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
 import { isAutoRestartPending } from '../../system/systemd/systemd.ts';
-import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { isOfBoot, type RunContext } from '../context/run-context.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { isStartUnderWay } from './jobless-oneshot.ts';
 import { comesBetweenDaemons } from './queued-job-order.ts';
@@ -15,7 +15,7 @@ import { hasSecondCorosync } from './start-limit.ts';
 export function leaveStartToNextRun(context: RunContext, service: Service): boolean {
   const { config, progress } = context;
   const { unit, startTimeout } = service;
-  if (!isBootRun(context) || isBootWithRunningDaemons(context)) return false;
+  if (!isOfBoot(context) || isBootWithRunningDaemons(context)) return false;
   if (!blocksNextServices(service) || startTimeout !== undefined || !comesBetweenDaemons(unit, config)) return false;
   if (hasSecondCorosync(context, unit)) return false;
 

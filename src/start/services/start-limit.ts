@@ -10,7 +10,7 @@ import {
 } from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { isBootRun, type RunContext } from '../context/run-context.ts';
+import { isBootRun, isOfBoot, type RunContext } from '../context/run-context.ts';
 import { getServiceId } from '../gate/unit-ids.ts';
 import { isBootWithRunningDaemons } from '../verify/service-failure.ts';
 import { comesBeforeDaemons, comesBetweenDaemons } from './queued-job-order.ts';
@@ -73,10 +73,6 @@ function mayDelayClusterWithoutLimit(context: RunContext, unit: string): boolean
  */
 export function hasSecondCorosync({ progress }: RunContext, unit: string): boolean {
   return progress.earlierRuns.have('slow', unit) && progress.requested.has(corosync);
-}
-
-function isOfBoot(context: RunContext): boolean {
-  return isBootRun(context) || context.progress.hasTakenOverBoot;
 }
 
 function describeLimit(limit: Milliseconds, reason: string, outcome: StartLimit['outcome']): StartLimit {

@@ -14,7 +14,7 @@ import {
   type UnitState,
 } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits } from '../../system/systemd/unit-graph.ts';
-import { isBootRun, listServiceUnits, type RunContext } from '../context/run-context.ts';
+import { isBootRun, isOfBoot, listServiceUnits, type RunContext } from '../context/run-context.ts';
 import { notQuorateExitCode, runQuorumTool } from '../daemons/corosync.ts';
 import type { RunOutcome } from '../events/run-event.ts';
 import { isSiteUnit } from '../gate/job-graph.ts';
@@ -77,7 +77,7 @@ async function findReasonToLeaveCorosync(
     return 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
   // A stop of corosync would cancel the restart that may bring an enabled node up.
   const restarting = [pacemakerState, corosyncState].find(state => state !== undefined && isAutoRestartPending(state));
-  if (restarting && isBootRun(context) && outcome === 'failed')
+  if (restarting && isOfBoot(context) && outcome === 'failed')
     return `systemd will start ${restarting.name === pacemaker ? 'pacemaker' : 'corosync'} again (Restart=)`;
   const leftovers = pacemakerState && (await describeLeftoverProcesses(pacemakerState, context.ports));
   const danger = leftovers ?? (await describeDlmLockspacesInUse(context.ports.files));

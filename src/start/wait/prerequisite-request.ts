@@ -5,14 +5,13 @@ import type { ObservationStatus, UnitToStart } from '../../prerequisites/conditi
 import { findResourceOfUnit } from '../../prerequisites/shared/left-to-resource.ts';
 import {
   hasQueuedStartJob,
-  isUp,
+  isUpWithoutJob,
   SystemdError,
   type FinishedJob,
   type JobRequestResult,
   type SystemdJob,
   type SystemdRefusal,
   type UnitFacts,
-  type UnitState,
 } from '../../system/systemd/systemd.ts';
 import type { RunContext } from '../context/run-context.ts';
 import { RunStoppedError } from '../context/stop-controller.ts';
@@ -44,8 +43,6 @@ export type StartResult =
   | { readonly is: 'would-start' | 'left-to-resource' | 'no-job' };
 
 const noJob: StartResult = { is: 'no-job' };
-
-export const isUpWithoutJob = (state: UnitState): boolean => isUp(state) && state.job === undefined;
 
 /** A unit whose device never appeared stays `inactive`, so only the result of its job shows the failure. */
 export const isFailureOfJobAlone = (result: FinishedJob['result'] | undefined): boolean =>

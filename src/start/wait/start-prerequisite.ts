@@ -11,6 +11,7 @@ import { ignoreSystemdError } from '../../system/systemd/retry.ts';
 import {
   isAutoRestartPending,
   isInactive,
+  isUpWithoutJob,
   type FinishedJob,
   type Systemd,
   type UnitFacts,
@@ -23,13 +24,7 @@ import { isDownByRequest } from '../gate/stops/stopped-requirement.ts';
 import { mayHaveBeenStopped } from '../gate/stops/stopped-units.ts';
 import { classifyStartJobResult, inferJobEnd } from '../services/start-job.ts';
 import { waitForUnitState } from '../services/unit-wait.ts';
-import {
-  isFailureOfJobAlone,
-  isUpWithoutJob,
-  startUnitOnce,
-  type StartHandle,
-  type StartResult,
-} from './prerequisite-request.ts';
+import { isFailureOfJobAlone, startUnitOnce, type StartHandle, type StartResult } from './prerequisite-request.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
 interface PrerequisiteHandle extends StartHandle {

@@ -54,6 +54,20 @@ test('a start that follows a stop keeps its jobs, even if muster has not listene
   expect(node.run('watch').orders.filter(order => order.startsWith('stop '))).toEqual([opening]);
 });
 
+test('it starts no parked unit while `muster down` stops the later services', () => {
+  const node = idleNode();
+  list(node, ['app.service own enabled', 'web.service needs late enabled']);
+  node.write(unparkMark, '');
+  clusterRuns(node);
+  musterRuns(node);
+  node.at(3, () => {
+    musterEnds(node);
+    node.write('/proc/500/stat', '');
+    node.write('/run/muster/lock', '{"pid":500,"verb":"down","trigger":"manual"}');
+  });
+  expect(node.run('watch', { seconds: 8 })).toMatchObject({ status: 'still runs', started: [] });
+});
+
 test('it leaves the parked units to a running muster-unpark.service', () => {
   const node = parkedNode('import.service follows');
   musterEnds(node);
