@@ -41,6 +41,9 @@ export const clusterSoftwareUnits = [
   'lvmlockd.service',
 ];
 
+/** Resources hold their locks through these units, although no unit file orders them before pacemaker. */
+export const lockManagerUnits = ['dlm.service', 'lvmlockd.service', 'lvmlocks.service'];
+
 export type ServiceUnitList = readonly { readonly unit: string }[];
 
 /**

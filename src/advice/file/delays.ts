@@ -3,7 +3,7 @@
  * of systemd.
  */
 import { iscsiLoginUnits } from '../../cluster/storage/iscsi.ts';
-import { corosync, listServicesAfterDaemons, pacemaker } from '../../cluster/unit-names.ts';
+import { corosync, listServicesAfterDaemons, lockManagerUnits, pacemaker } from '../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../config/deferred-prerequisites.ts';
 import { listPrerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { planRun, sbdUnitByDaemon, type UnitTimeouts } from '../../config/worst-case-plan.ts';
@@ -36,8 +36,22 @@ export async function checkStepsBetweenCorosyncAndPacemaker(node: NodeFacts): Pr
   const between = node.services.slice(from + 1, to).filter(unit => unit !== 'corosync-qdevice.service');
   if (between.length === 0) return found;
   const message = `muster starts ${formatShortList(between)} between corosync and pacemaker. Until pacemaker runs, this node votes but cannot manage resources, and may be fenced`;
-  const remedy = `move ${formatShortList(between)} after pacemaker in services:, or make it a prerequisite`;
+  const remedy = adviseClosingGap(between);
   return [{ code: 'gap', severity: 'warning', message, remedy }, ...found];
+}
+
+/** A lock manager cannot start before corosync, and after pacemaker it would come too late for the resources. */
+function adviseClosingGap(between: readonly string[]): string {
+  const locks = between.filter(unit => lockManagerUnits.includes(unit));
+  const others = between.filter(unit => !locks.includes(unit));
+  const remedies: string[] = [];
+  if (others.length > 0)
+    remedies.push(`move ${formatShortList(others)} after pacemaker in services:, or make it a prerequisite`);
+  if (locks.length > 0)
+    remedies.push(
+      `remove ${formatShortList(locks)} from services:, and enable it or let the cluster run it as a resource`,
+    );
+  return remedies.join('; ');
 }
 
 /** Finds sleeps that an administrator added because a daemon started too early. A prerequisite replaces them. */

@@ -12,7 +12,12 @@ import {
   findUnitsToStopAfterPacemaker,
   readGeneratedOrder,
 } from '../../advice/file/stop-order.ts';
-import { findLastClusterDaemon, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import {
+  findLastClusterDaemon,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  lockManagerUnits,
+} from '../../cluster/unit-names.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { flatMapAsync } from '../../lib/flat-map-async.ts';
 import { gateUnit, generatedDropInPath } from '../../system/muster-units.ts';
@@ -91,6 +96,7 @@ async function includeStopOrder(units: readonly string[], node: NodeFacts): Prom
 
 /** If muster cannot read the CIB, a service keeps its order after pacemaker, but gets no new one. */
 async function mayPrecedeResource(unit: string, node: NodeFacts): Promise<boolean> {
+  if (lockManagerUnits.includes(unit)) return true;
   try {
     return (await findResourceOrderedAfter(unit, node)) !== undefined;
   } catch (error) {

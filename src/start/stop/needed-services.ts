@@ -1,5 +1,11 @@
 /** A resource may need a service that muster.yaml lists after pacemaker. Its stop fails without that service, and the node is fenced. */
-import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import {
+  clusterDaemonUnits,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+  lockManagerUnits,
+  qdevice,
+} from '../../cluster/unit-names.ts';
 import { isMusterUnit } from '../../system/muster-units.ts';
 import type { Ports } from '../../system/ports.ts';
 import type { UnitFacts } from '../../system/systemd/systemd.ts';
@@ -8,6 +14,9 @@ import { findUnitsAheadOnlyByMuster } from '../gate/added-orders.ts';
 import { isNeverParked } from '../gate/job-graph.ts';
 
 type Services = readonly { readonly unit: string }[];
+
+/** A resource cannot stop without its locks, nor without the quorum that the device may give. */
+const neededWithoutOrder = [...lockManagerUnits, qdevice];
 
 export interface NeededServices {
   /** The services after the daemons that a resource on this node needs. */
@@ -37,7 +46,7 @@ export async function findServicesNeededByResources(
   const findDependents = (units: readonly string[], ends: readonly string[]): Promise<ReadonlySet<string>> =>
     findReachableUnits(units, readUnit, facts => (ends.includes(facts.name) ? [] : listDependents(facts)));
   const reached = await Promise.all(later.map(({ name }) => findDependents([name], clusterDaemonUnits)));
-  const needed = later.filter((_, index) => reached[index]?.has(manager));
+  const needed = later.filter(({ id }, index) => neededWithoutOrder.includes(id) || reached[index]?.has(manager));
   if (needed.length === 0) return { units: [], needCorosync: false };
 
   const listed = services.map(({ unit }) => unit);

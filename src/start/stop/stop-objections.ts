@@ -13,7 +13,7 @@ import {
 } from '../../cluster/pacemaker/crm-mon.ts';
 import { adaptCommandsToNode } from '../../cluster/remedies.ts';
 import { findDlmLockUsersOutsideResources } from '../../cluster/storage/dlm.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
+import { corosync, lockManagerUnits, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
 import type { StopObjectionCode } from '../../lib/messages/stop-objections.ts';
 import { formatCount, formatShortList, getErrorMessage, joinClauses } from '../../lib/text/phrasing.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
@@ -34,11 +34,7 @@ export interface StopObjection {
 const memberDaemons = 'corosync pacemaker';
 const timeout = 10_000;
 const nodeNameTimeoutMs = 5000;
-/**
- * The units of the lock managers dlm and lvmlockd. If one runs, as a unit or as a cluster resource, muster checks
- * before a stop who uses its locks.
- */
-const lockUnits = ['dlm.service', 'lvmlockd.service'];
+/** If a lock manager runs, as a unit or as such a resource, muster checks before a stop who uses its locks. */
 const lockAgents = ['ocf:pacemaker:controld', 'ocf:heartbeat:lvmlockd'];
 const tieBreakerCommand = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
 
@@ -53,7 +49,7 @@ export async function findObjectionsToStop(
   { isCorosyncBroken = false } = {},
 ): Promise<StopObjection[]> {
   const daemons = [corosync, pacemaker, pacemakerRemote];
-  const states = await ports.systemd.list([...daemons, ...lockUnits]);
+  const states = await ports.systemd.list([...daemons, ...lockManagerUnits]);
   // A daemon that is starting or stopping counts as running, so muster also checks what stopping it would do.
   const down = ['inactive', 'failed'];
   const [corosyncRuns, pacemakerRuns, remoteRuns] = states.map(unit => !down.includes(unit.activeState));

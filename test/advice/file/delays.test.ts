@@ -72,6 +72,12 @@ describe('a sleep before a service', () => {
 describe('the gap between corosync and pacemaker', () => {
   const running = (...argv: string[]) => ({ 'pacemaker.service': { service: plainService({ mustSucceed: [argv] }) } });
 
+  it('is not closed by moving a lock manager after pacemaker', async () => {
+    const file = 'services: [corosync, dlm, agent, pacemaker]';
+    const [finding] = await checkStepsBetweenCorosyncAndPacemaker(factsWith({ file }));
+    expect(finding?.remedy).toMatch(/^move agent\.service after pacemaker .*; remove dlm\.service from services:/);
+  });
+
   it.each(['[corosync, pcsd]', '[pcsd, pacemaker]'])('does not exist with the services %s', async services => {
     const units = running('/usr/local/bin/prepare');
     expect(await checkStepsBetweenCorosyncAndPacemaker(factsWith({ file: `services: ${services}`, units }))).toEqual(

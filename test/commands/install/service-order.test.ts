@@ -38,6 +38,7 @@ describe('later services', () => {
 test.each([
   { agent: 'systemd:web', service: 'docker' },
   { agent: 'ocf:heartbeat:VirtualDomain', service: 'libvirtd' },
+  { agent: 'ocf:heartbeat:Filesystem', service: 'dlm' },
 ])('$service gets no order after pacemaker beside a resource $agent', async ({ agent, service }) => {
   const units = {
     [`${service}.service`]: usual,

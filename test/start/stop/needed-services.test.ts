@@ -33,3 +33,13 @@ test.each([
   expect((await testNode.run('down')).code).toBe(0);
   expect(testNode.requests()).toEqual(stops.split(' ').map(unit => `stop ${unit}`));
 });
+
+test.each(['dlm', 'corosync-qdevice'])('muster down stops %s after pacemaker, wherever it is listed', async name => {
+  const testNode = node({
+    file: `version: 1\nservices: [corosync, pacemaker, ${name}]\n`,
+    daemons: { corosync: up, pacemaker: up },
+    units: [{ name: `${name}.service`, ...up, requires: [corosync], after: [corosync] }],
+  });
+  expect((await testNode.run('down')).code).toBe(0);
+  expect(testNode.requests()).toEqual(['stop pacemaker', `stop ${name}`, 'stop corosync']);
+});

@@ -26,7 +26,7 @@ export const nodeSetupFindings = {
   gap: defineFinding(
     { warning: '', note: 'for sbd with `wait_for_all`' },
     'Something delays pacemaker after corosync has started: a service between them in `services:`, a program in its `ExecStartPre=`, or a sleep of sbd (`SBD_DELAY_START`). Meanwhile this node votes but cannot act, and its peers may fence it.',
-    'List the service after pacemaker, unless it is corosync-qdevice, or make its task a prerequisite. Replace a test in `ExecStartPre=` with a `command` prerequisite. A virtual machine may be back before its peers know that it was fenced: there keep `SBD_DELAY_START`, with `wait_for_all: 1` in corosync.conf. On slower hardware set it to `no`.',
+    'List the service after pacemaker, unless it is corosync-qdevice, or make its task a prerequisite. Leave dlm, lvmlockd and lvmlocks out of `services:`, because they may wait for the fencing of pacemaker. Replace a test in `ExecStartPre=` with a `command` prerequisite. A virtual machine may be back before its peers know that it was fenced: there keep `SBD_DELAY_START`, with `wait_for_all: 1` in corosync.conf. On slower hardware set it to `no`.',
   ),
   'guard-missing': defineFinding(
     { warning: '', error: 'with `afterUncleanShutdown: hold`' },
