@@ -89,12 +89,15 @@ async function findReasonAgainstRequest(
   services: readonly UnitFacts[],
   { note, signal }: StartHandle,
 ): Promise<StartResult | undefined> {
+  if (services.includes(facts)) {
+    note(`muster starts ${facts.name} only in its turn among the services`);
+    return noJob;
+  }
   const missing = services.find(service => !isUpWithoutJob(service));
   if (missing) {
-    note(`muster does not start ${facts.name}: it would bring up ${missing.id} with it`);
+    note(`muster starts ${facts.name} only once ${missing.id} runs, which it pulls in`);
     return { is: 'needs-service', service: missing.id };
   }
-  if (services.includes(facts)) return noJob;
   if (await findResourceOfUnit(facts, context.ports, signal)) return { is: 'left-to-resource' };
   if (context.dryRun) return { is: 'would-start' };
   return (await startsInItsTurn(facts, context)) ? noJob : undefined;

@@ -99,7 +99,7 @@ describe('start: true', () => {
       units: [{ name: 'shelf.service', requires: ['corosync.service'] }],
       deadline: '5s',
       comes: onlyPcsd('5s', 'late 124'),
-      says: /muster does not start store\.service: it would bring up corosync\.service with it/,
+      says: /muster starts store\.service only once corosync\.service runs, which it pulls in/,
     },
     ...([undefined, 'failed'] as const).map(initially => ({
       title: `a dry run starts nothing, and does not wait for what ${initially === undefined ? 'is inactive' : 'failed before'}`,
@@ -146,7 +146,7 @@ describe('start: true', () => {
       dryRun: true,
       deadline: '5s',
       comes: ['5s late 124'],
-      says: /it would bring up corosync\.service with it/,
+      says: /only once corosync\.service runs/,
     },
     {
       title: 'a stop request comes first',

@@ -1,5 +1,5 @@
 /** muster starts the unit of a prerequisite, and that start hangs, fails, is skipped or needs the cluster. */
-import { laterByAtMost, startInOrder } from '../../lab/support/beside-enable/checks.ts';
+import { activeBefore, laterByAtMost } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import {
   boot,
@@ -59,9 +59,7 @@ const skipped: Life = {
       title: 'muster asks again within seconds',
       steps: [
         ...bootWithoutSan,
-        withMuster(
-          until('[ "$(systemctl show -P NRestarts muster)" -ge 1 ] && muster status | grep -q "muster tried"'),
-        ),
+        withMuster(until('[ "$(journalctl -b -u store | grep -c skipped)" -ge 2 ]')),
         sanReturns,
         clusterStarts,
       ],
@@ -97,19 +95,19 @@ const needsCluster: Life = {
   ...onDummies,
   title: 'with a unit that requires pacemaker, for a later service',
   config: `${startsStore()}services: [corosync, pacemaker, { unit: app, requires: [store] }]\n`,
-  site: {
-    'store.service': oneshot({
+  site: { 'app.service': oneshot({}) },
+  files: withStore(
+    oneshot({
       unit: ['Requires=pacemaker.service', 'After=pacemaker.service'],
-      start: 'test -e /run/works || { touch /run/works; ! test -d /etc/muster; }',
+      start: 'test -e /run/tried || { touch /run/tried; false; }',
     }),
-    'app.service': oneshot({ unit: ['After=store.service'] }),
-  },
+  ),
   events: [
     {
       title: 'it gets its retry under the cluster',
       steps: [boot, waitFor('app.service')],
       wanted: 'up',
-      checks: [startInOrder('pacemaker', 'store', 'app')],
+      checks: [activeBefore('store.service', 'app.service')],
     },
   ],
 };

@@ -4,13 +4,14 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import {
   bootAndPark,
   bootWithoutSan,
+  defaultConfig,
   onDummies,
   parksSoon,
   sanReturns,
   waitFor,
   withMuster,
 } from '../../lab/support/beside-enable/life.ts';
-import { oneshot, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
+import { oneshot, runsOnlyOnce, unitFiles } from '../../lab/support/beside-enable/unit-texts.ts';
 import { afterCluster, isIn, until } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const typeMusterUp = 'setsid muster up </dev/null >/run/typed.log 2>&1 & echo $! >/run/typed.pid';
@@ -20,6 +21,15 @@ const typeMusterUpInNamespace = `systemd-run --unit=bystander -p Type=notify -p 
 choose="unshare --mount-proc sysctl kernel.ns_last_pid=$(($(systemctl show -P MainPID bystander) - 1))"
 setsid unshare --pid --fork sh -ec "$choose; muster up; true" </dev/null >/dev/null 2>&1 &`;
 const signalTypedRun = (name: string): string => `kill -s ${name} "$(cat /run/typed.pid)"`;
+const takesOver = withMuster(`${typeMusterUp}; ${until('grep -q heartbeats /run/muster/lock')}`);
+
+const failsFiveTimes = `[Unit]
+StartLimitIntervalSec=0
+[Service]
+Restart=on-failure
+RestartSec=3s
+ExecStartPre=/bin/sh -c 'echo >>/run/tries; [ $$(wc -l </run/tries) -gt 5 ]'
+`;
 
 compareBesideEnable([
   {
@@ -94,6 +104,46 @@ compareBesideEnable([
         steps: [...bootAndPark, withMuster('muster up --config /root/other.yaml'), waitFor('front.service')],
         wanted: 'up',
         checks: [startsOnce('front.service'), startInOrder('pacemaker', 'app', 'front')],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a typed run beside a pacemaker that fails five times',
+    files: unitFiles({ 'pacemaker.service.d/fails.conf': failsFiveTimes }),
+    events: [
+      {
+        title: 'it leaves pacemaker to its restarts',
+        steps: [...bootWithoutSan, takesOver, sanReturns, waitFor('pacemaker.service')],
+        wanted: 'up',
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a typed run with a service between the daemons',
+    config: `${defaultConfig}services: [route, corosync, between, pacemaker]\n`,
+    site: {
+      'route.service': runsOnlyOnce.replace('RequiredBy=corosync.service', 'WantedBy=multi-user.target'),
+      'between.service': oneshot({
+        unit: ['After=corosync.service', 'Before=pacemaker.service'],
+        start: until('! test -e /run/pauses'),
+      }),
+    },
+    events: [
+      {
+        title: 'after its end, no oneshot runs again',
+        steps: [
+          ...bootWithoutSan,
+          withMuster('touch /run/pauses'),
+          takesOver,
+          sanReturns,
+          withMuster(`${isIn('between', 'activating')}; ${signalTypedRun('TERM')}`),
+          withMuster(`${until(`grep -q '"boot"' /run/muster/lock`)}; rm /run/pauses`),
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [startsOnce('route.service')],
       },
     ],
   },

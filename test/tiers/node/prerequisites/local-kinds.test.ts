@@ -98,7 +98,7 @@ describe('local prerequisites on a real node', () => {
     expect(seen('faulty')).toBe('faulty.service exited with an error (status 7), and nothing starts it again');
     await sees(
       'drags',
-      'drags.service is inactive; muster does not start drags.service: it would bring up app.service with it',
+      'drags.service is inactive; muster starts drags.service only once app.service runs, which it pulls in',
     );
     await node.systemctl('stop', 'store.service');
     await run.until('prerequisite-lost', { name: 'started' });
