@@ -93,5 +93,5 @@ test.each([20_000, 120_000])('muster down of a file without daemons at %i ms lea
   node.world.host.files.put('/root/tool.yaml', { text: 'version: 1\nservices: [tool]\n' });
   expect(await typeAt(node, time, 'down', '--config', '/root/tool.yaml')).toBe(0);
   expect(await resumeBoot(node)).toEqual([corosync, pacemaker]);
-  expect(node.world.isActive('tool')).toBe(false);
+  expect(node.world.systemd.activeUnits([tool.name])).toEqual([]);
 });
