@@ -1,10 +1,11 @@
 /** `muster release` lets a held node join its cluster again. */
-import { corosync, pacemaker } from '../cluster/unit-names.ts';
+import { findLastClusterDaemon, pacemaker } from '../cluster/unit-names.ts';
 import { timedOut, withTimeout } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { UserError } from '../lib/messages/catalogue.ts';
 import { exitStatus } from '../lib/messages/exit-status.ts';
 import { getErrorMessage } from '../lib/text/phrasing.ts';
+import { writeStopNote } from '../start/gate/stops/stop-notes.ts';
 import { rejoinGuardFolder, rejoinGuardUnit, type RejoinGuard } from '../start/rejoin/crash-records.ts';
 import { musterServiceUnit } from '../system/muster-units.ts';
 import type { Ports } from '../system/ports.ts';
@@ -58,16 +59,19 @@ async function releaseGuard(
   once: boolean,
 ): Promise<ReleaseResult> {
   await throwIfLockspaceAbandoned(context);
-  const guard = createCallerRejoinGuard(context, await loadConfigOrThrow(context));
+  const config = await loadConfigOrThrow(context);
+  const guard = createCallerRejoinGuard(context, config);
+  // An upgrade may have started corosync alone, and that node still needs its release.
+  const daemon = findLastClusterDaemon(config.services.map(({ unit }) => unit)) ?? pacemaker;
   // Taking the lock restarts a waiting muster.service, and that would overrule a conflict with the cluster.
-  const preview = await context.withPorts(ports => findHold(guard, ports));
+  const preview = await context.withPorts(ports => findHold(guard, daemon, ports));
   if (preview.is === 'needless') return preview;
 
   // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
   // the cluster.
   const lock = await acquireRunLock(context, 'release');
   const releasing = context.withPorts(async (ports): Promise<ReleaseResult> => {
-    const hold = await findHold(guard, ports);
+    const hold = await findHold(guard, daemon, ports);
     if (hold.is === 'needless') return hold;
     await guard?.release(once, hold.unit).catch((error: unknown) => {
       throw new UserError('release-unwritable', { folder: rejoinGuardFolder, reason: getErrorMessage(error) });
@@ -77,9 +81,9 @@ async function releaseGuard(
   return releasing.finally(() => lock.release());
 }
 
-async function findHold(guard: RejoinGuard | undefined, { systemd }: Ports): Promise<Hold | Needless> {
-  const [guardUnit, ...daemons] = await systemd.list([rejoinGuardUnit, corosync, pacemaker]);
-  if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
+async function findHold(guard: RejoinGuard | undefined, daemon: string, { systemd }: Ports): Promise<Hold | Needless> {
+  const [guardUnit, daemonUnit] = await systemd.list([rejoinGuardUnit, daemon]);
+  if (isUp(daemonUnit)) return { is: 'needless', reason: 'the cluster is running' };
 
   const unit = { isLeftUp: isUpWithoutJob(guardUnit) };
   const state = await guard?.previewDecision(unit);
@@ -117,7 +121,7 @@ async function logRelease(
 }
 
 /** Starts muster.service. Returns the reason if it does not start. */
-async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promise<string | undefined> {
+async function startUnit({ systemd, clock, files }: Ports, signal: AbortSignal): Promise<string | undefined> {
   const unit = await systemd.unit(musterServiceUnit);
   if (unit.loadState !== 'loaded') return `it is ${unit.loadState} (to install it: muster install)`;
 
@@ -130,6 +134,7 @@ async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promis
       return 'its last run is still stopping';
   }
 
+  await writeStopNote('released', Math.floor(clock.now() * 1000), files);
   const start = await systemd.start(musterServiceUnit);
   return 'refused' in start ? start.refused.message : undefined;
 }

@@ -1,6 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker, pcsd } from '../../src/cluster/unit-names.ts';
+import { musterServiceUnit } from '../../src/system/muster-units.ts';
+import { lateBy, waitsForData, type Boot } from '../start/gate/support/boot.ts';
 import { boot, crashed, folder, guard, hold, recordOf } from './support/crashed-node.ts';
 import { node } from './support/node.ts';
+
+const up = { initially: 'active' } as const;
 
 describe('muster release', () => {
   test('records the release, logs the user, and starts muster.service', async () => {
@@ -35,7 +40,13 @@ describe('muster release', () => {
 
   test.each([
     ['a node that is not held', {}, undefined, 'nothing to release, because this node is not held'],
-    ['a stack that runs', { daemons: { corosync: { initially: 'active' as const } } }, 'x', 'the cluster is running'],
+    ['a stack that runs', { daemons: { pacemaker: up } }, 'x', 'the cluster is running'],
+    [
+      'a corosync that has not crashed',
+      { daemons: { corosync: up }, units: [{ ...guard, ...up }, boot] },
+      'x',
+      'this node is not held',
+    ],
   ])('of %s says so and changes nothing', async (_, options, mark, text) => {
     const testNode = node({ file: hold, units: [guard, boot], ...options });
     if (mark !== undefined) testNode.stores.put(`${folder}/running`, mark);
@@ -87,5 +98,51 @@ describe('muster release', () => {
     const testNode = crashed();
     testNode.locks.set('/run/muster/lock', '');
     expect((await testNode.run('release')).code).toBe(75);
+  });
+});
+
+describe('the start after a release', () => {
+  const store = { name: 'store.service', type: 'simple' } as const;
+  const app = { name: 'app.service', type: 'simple', after: [pacemaker], requires: [store.name] } as const;
+  const file = waitsForData('rejoin: { afterUncleanShutdown: hold }\nservices: [corosync, pacemaker, pcsd, app]');
+
+  async function bootHeld(): Promise<Boot> {
+    const daemons = { pcsd: { stopTakes: 200 } };
+    const machine = await lateBy(0, { file, enabled: [app, store], gated: [app.name], units: [guard], daemons });
+    machine.stores.put(`${folder}/running`, 'run-1\n');
+    await machine.run('up');
+    machine.world.systemd.administrator.stop(musterServiceUnit);
+    await machine.pass(60_000);
+    return machine;
+  }
+
+  async function releaseAndListActive(machine: Boot, units: readonly string[]): Promise<readonly string[]> {
+    await machine.pass(5000);
+    machine.trigger = 'manual';
+    await machine.run('release');
+    machine.trigger = 'boot';
+    await machine.pass(1000);
+    if ((await machine.ports.systemd.unit(musterServiceUnit)).activeState === 'activating') await machine.run('up');
+    return machine.world.systemd.activeUnits(units);
+  }
+
+  test.each([app.name, store.name, pcsd])('leaves %s down if somebody has stopped it during the hold', async unit => {
+    const machine = await bootHeld();
+    machine.world.systemd.administrator.stop(unit);
+    expect(await releaseAndListActive(machine, [pacemaker, unit])).toEqual([pacemaker]);
+  });
+
+  test('overrules a stop of the cluster', async () => {
+    const machine = await bootHeld();
+    machine.world.systemd.administrator.stop(corosync);
+    expect(await releaseAndListActive(machine, [pacemaker, app.name])).toEqual([pacemaker, app.name]);
+  });
+
+  test('brings pacemaker if an upgrade has started corosync alone', async () => {
+    const machine = await bootHeld();
+    machine.stores.put(`${folder}/running.earlier`, 'run-1\n');
+    machine.stores.put(`${folder}/running`, 'run-2\n');
+    for (const unit of [guard.name, corosync]) machine.world.systemd.administrator.start(unit);
+    expect(await releaseAndListActive(machine, [pacemaker, app.name])).toEqual([pacemaker, app.name]);
   });
 });

@@ -1,10 +1,20 @@
 /** Decides about the services before pacemaker that are down, if the cluster has started without this run. */
-import { clusterDaemonUnits, getResourceManagerUnit, listServicesAfterDaemons } from '../../cluster/unit-names.ts';
+import {
+  clusterDaemonUnits,
+  corosync,
+  getResourceManagerUnit,
+  listServicesAfterDaemons,
+} from '../../cluster/unit-names.ts';
 import type { Service } from '../../config/config.ts';
 import { blocksNextServices } from '../../config/essential-services.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { isUp, listUnitsThatStart, type Systemd, type UnitDetails } from '../../system/systemd/systemd.ts';
-import { getClusterStackState, wasRestartedBySystemd, type RunContext } from '../context/run-context.ts';
+import {
+  getClusterStackState,
+  listServiceUnits,
+  wasRestartedBySystemd,
+  type RunContext,
+} from '../context/run-context.ts';
 import { readParkedUnits } from '../gate/parking/parked-list.ts';
 import { hasUnitFailed } from '../gate/parking/unit-results.ts';
 import { listServicesById } from '../gate/unit-ids.ts';
@@ -23,8 +33,11 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
   const { ports } = context;
   const stack = getClusterStackState(context);
   const isRunning = stack === 'running';
-  // `--recover` has stopped pacemaker in order to repeat the start, with the oneshots before it.
-  if (stack === 'down' || (context.recover && !isRunning)) return [];
+  if (stack === 'down') return [];
+  if (context.recover && !isRunning) {
+    await markOneshotsBeforeCorosync(context);
+    return [];
+  }
 
   const startsNothing = isRunning && !context.recover;
   const deferred: RunEnding[] = [];
@@ -39,6 +52,17 @@ export async function reviewEarlierServices(context: RunContext): Promise<RunEnd
     if (!wasStopped && countsAsFinished(history, isRunning)) markFinished(context, unit, history);
   }
   return deferred;
+}
+
+/** `--recover` repeats the oneshots between the daemons. Those before a corosync that still runs have done their work. */
+async function markOneshotsBeforeCorosync(context: RunContext): Promise<void> {
+  if (!isUp(context.unitStates.get(corosync))) return;
+  const units = listServiceUnits(context.config);
+  const earlier = listDownBeforeLastDaemon(context).filter(({ unit }) => units.indexOf(unit) < units.indexOf(corosync));
+  for (const { unit } of earlier) {
+    const history = await readHistory(unit, context.ports.systemd);
+    if (countsAsFinished(history, true)) markFinished(context, unit, history);
+  }
 }
 
 /** A run that somebody has started anew does so too, as long as a service of the boot waits for its turn. */

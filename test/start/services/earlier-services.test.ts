@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../../src/cluster/unit-names.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { node, type CliNode } from '../../commands/support/node.ts';
-import { dataComes } from '../gate/support/boot.ts';
+import { boot, dataComes } from '../gate/support/boot.ts';
 import { bootWith, isActive, webWaitsForData } from '../support/verifying.ts';
 
 const early = 'early.service';
@@ -65,4 +65,20 @@ test('a restart of muster by hand keeps waiting for a later service, although an
   await machine.run('up');
   await machine.run('up');
   expect(isActive(machine, 'web.service')).toBe(true);
+});
+
+test('--recover repeats no oneshot before a corosync that still runs', async () => {
+  const starts = [{ takes: 1000 }, { takes: 10, ends: { exitStatus: 1 } }] as const;
+  const file = 'version: 1\nservices: [early, corosync, pacemaker]';
+  const machine = await boot({ file, enabled: [{ ...oneshot, before: [corosync], starts }], gated: [early] });
+  const { systemd, cluster } = machine.world;
+  await machine.run('up');
+  systemd.administrator.stop('muster.service');
+  await machine.pass(3_600_000);
+
+  machine.trigger = 'manual';
+  cluster.joins = Infinity;
+  machine.at(machine.ports.clock.now() + 31_000, () => (cluster.joins = 2000));
+  expect((await machine.run('up', '--recover', '--yes')).code).toBe(0);
+  expect(machine.startsOf(pacemaker)).toHaveLength(2);
 });

@@ -28,6 +28,15 @@ export async function findLastStartOfMuster(context: RunContext, firstRunAt: Mil
   return Math.max(await readStartByHand(context.ports), await findStartOfService(context, firstRunAt));
 }
 
+/** A release asks only for the cluster, so its start of muster.service overrules no stop of a service. */
+export async function findLastStartOfServices(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
+  const startedAt = await findLastStartOfMuster(context, firstRunAt);
+  if (!isBootRun(context)) return startedAt;
+  const releasedAt = ((await readStopNote('released', context.ports.files)) ?? Infinity) / 1000;
+  const isOfRelease = startedAt >= releasedAt && startedAt < releasedAt + fallbackStartTimeoutMs;
+  return isOfRelease ? 0 : startedAt;
+}
+
 /** Returns 0 if only the boot has started muster. */
 export async function findLastStartByHand(context: RunContext, firstRunAt: Milliseconds): Promise<Milliseconds> {
   return isBootRun(context) ? readStartByHand(context.ports) : firstRunAt;

@@ -12,7 +12,7 @@ import { getServiceId, listDispensableServices, listServicesById, readUnitIdsOfF
 import { findUnitsOfOwnStart, listConflictingUnits } from './conflicting-unit.ts';
 import { findDroppedWants } from './dropped-wants.ts';
 import { needsIdleUnit } from './idle-conflicts.ts';
-import { findLastStartOfMuster, wasStartedByHand } from './last-start.ts';
+import { findLastStartOfServices, wasStartedByHand } from './last-start.ts';
 import {
   findUnitsWithStoppedMarker,
   findUpstreamStopMarkers,
@@ -217,7 +217,7 @@ export async function readWaitRecords(context: RunContext, firstRunAt: Milliseco
   const watched = await readUnitsWithStopMarker([], ports);
   if (watched.length === 0) return undefined;
   const entries = mergeParkedLists(await readParkedUnits(ports), await readUnitsThatWaited(ports));
-  return { entries, watched, lastStartAt: await findLastStartOfMuster(context, firstRunAt) };
+  return { entries, watched, lastStartAt: await findLastStartOfServices(context, firstRunAt) };
 }
 
 /** The file asks muster to await its prerequisites and to start what the cluster needs, whoever has stopped them. */
