@@ -42,6 +42,7 @@ type Result =
   | 'failed-early';
 
 const path = `${musterRunFolder}/results`;
+const handOverPath = `${path}.handed-over`;
 
 /** Until `open` is called, as in a typed run, this knows only the present run and stores nothing. */
 export class EarlierRuns {
@@ -51,13 +52,23 @@ export class EarlierRuns {
   #isWriteQueued = false;
   #writing: Promise<void> = Promise.resolve();
 
-  /** Only an automatic restart continues the earlier runs. */
+  /** Only an automatic restart continues the earlier runs. Any start of muster.service continues what a typed run has left to it. */
   async open(files: Pick<FileSystemPort, 'read' | 'write' | 'remove'>, isRestart: boolean): Promise<void> {
-    const text = await files.read(path).catch(logError);
+    const [text, handedOver] = await Promise.all([path, handOverPath].map(name => files.read(name).catch(logError)));
     this.#files = files;
-    if (text === undefined) return;
-    if (isRestart) this.#earlier = new Set(text.split('\n'));
-    else await files.remove(path).catch(logError);
+    if (text !== undefined && isRestart) this.#earlier = new Set(text.split('\n'));
+    else if (text !== undefined) await files.remove(path).catch(logError);
+    if (handedOver === undefined) return;
+
+    for (const line of handedOver.split('\n')) this.#earlier.add(line);
+    this.#queueWrite();
+    await files.remove(handOverPath).catch(logError);
+  }
+
+  /** Lets muster.service take the corosync of a typed run for its own, so that it never leaves that corosync alone. */
+  async handOver(files: Pick<FileSystemPort, 'write'>): Promise<void> {
+    const lines = this.listRecorded('requested').map(unit => `requested ${unit}`);
+    if (lines.length > 0) await files.write(handOverPath, lines.join('\n')).catch(logError);
   }
 
   have(result: Result, name: string): boolean {

@@ -89,7 +89,7 @@ async function stopCorosyncUnlessHandedOver(activeRun: ActiveRun, ending: RunEnd
   const { context } = activeRun;
   const { outcome, keepsCorosync, lostSystemd } = ending;
   if (keepsCorosync || (outcome === 'interrupted' && (await isRestartQueued(context)))) return;
-  if (await isContinuedByBoot(context, ending)) return;
+  if (await isContinuedByBoot(context, ending)) return context.progress.earlierRuns.handOver(context.ports.files);
   // The fallback starts the parked daemons if muster cannot go on, but it would take a stop for somebody's request.
   if (lostSystemd && isBootRun(context) && (await readParkedDaemons(context.ports)).length > 0) return;
   await stopLoneCorosync(activeRun, ending);

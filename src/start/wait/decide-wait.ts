@@ -210,7 +210,3 @@ export function needsLongerDeadline(
 export function listUnmet(names: ReadonlySet<string>, statuses: WaitStatusByPrerequisite): string[] {
   return [...names].filter(name => statuses.get(name)?.is !== 'holds');
 }
-
-export function listGivenUp(statuses: WaitStatusByPrerequisite): string[] {
-  return [...statuses].filter(([, { is }]) => is === 'skipped' || isBrokenOrLate(is)).map(([name]) => name);
-}

@@ -37,7 +37,7 @@ import { readAwaitedUnitIds } from '../gate/unit-ids.ts';
 import type { RunEnding } from '../run/ending.ts';
 import { listUnfinishedSlowServices } from '../services/slow-service.ts';
 import { requestUnitStart } from '../services/start-job.ts';
-import { listGivenUp, type WaitStatusByPrerequisite } from './decide-wait.ts';
+import type { WaitStatusByPrerequisite } from './decide-wait.ts';
 import { getOptionalJobsLimit, giveUpOptionalJobs, listJobsOfOptionalServices } from './optional-jobs.ts';
 import { cancelOwnJobs } from './own-jobs.ts';
 
@@ -140,8 +140,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootJobQueue): 
     recheckDuring: createJobRechecker(context, [...ahead, ...mayBeStopping], starting),
     async giveUp(isDeadline, statuses) {
       const unneeded = listBusy().filter(unit => !needed.includes(unit));
-      if (await cancelOwnJobs(context, unneeded, isDeadline ? [...statuses.keys()] : listGivenUp(statuses)))
-        return true;
+      if (await cancelOwnJobs(context, unneeded, statuses, isDeadline)) return true;
 
       const dispensable = await readDispensableUnits(context, isDeadline);
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in

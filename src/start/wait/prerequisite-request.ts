@@ -40,7 +40,7 @@ export interface StartHandle extends PrerequisiteRequest {
 export type StartResult =
   | { readonly is: 'queued'; readonly job: SystemdJob }
   | { readonly is: 'needs-service'; readonly service: string }
-  | { readonly is: 'would-start' | 'left-to-resource' | 'no-job' };
+  | { readonly is: 'would-start' | 'left-to-resource' | 'refused' | 'no-job' };
 
 const noJob: StartResult = { is: 'no-job' };
 
@@ -125,7 +125,8 @@ async function startUnit(
     // An earlier job may have ended meanwhile, and the unit must not run twice.
     if ((await check(signal)).status === 'met') return undefined;
     // The retries would otherwise use up the start limit of the unit.
-    if (prerequisite.isRetry && facts.activeState === 'failed') await context.ports.systemd.resetFailed(unit);
+    if (prerequisite.isRetry && facts.activeState === 'failed')
+      await context.ports.systemd.resetFailed(unit).catch(logError);
     return requestUnitStartWithout([...omitted, ...finished], context, facts, signal);
   };
   // A request beside the job of the boot would run the finished oneshots of that start again.
@@ -138,13 +139,13 @@ async function startUnit(
       await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
     } else if (!(await waitIfBootHasRefused(context, request.refused, signal))) {
       note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
-      return noJob;
+      return { is: 'refused' };
     }
     request = await sendRequest();
   }
 
   if (request === undefined) return noJob;
-  if (!hasQueuedStartJob(facts)) recordOwnJob(context, request.job.id, prerequisite.name);
+  if (!hasQueuedStartJob(facts)) recordOwnJob(context, request.job, prerequisite.name);
 
   const noteEnd = (end: FinishedJob) => {
     // Explain a failed start only if the unit is `inactive`. If it is `failed`, the prerequisite's check already

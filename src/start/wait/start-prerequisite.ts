@@ -118,9 +118,7 @@ async function startAfterFailures(
   for (let pause = firstRetryDelayMs; ; pause = Math.min(maxRetryDelayMs, 2 * pause)) {
     const requestedAt = context.ports.clock.now();
     const end = started.is === 'queued' ? await untilAborted(started.job.ended.catch(logError), signal) : undefined;
-    // No signal announces that a condition of the unit has come true, or that the peers have brought a CIB without the resource.
-    const needsPolling = (prerequisite.isRequired && wasSkipped(end)) || started.is === 'left-to-resource';
-    const due = needsPolling
+    const due = needsPolling(started, end, started === firstStart ? prerequisite : retry)
       ? 'after-pause'
       : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
@@ -129,6 +127,19 @@ async function startAfterFailures(
       await context.ports.clock.sleep(pause, signal);
     started = await startOnceServicesRun(context, toStart, retry, await startUnitOnce(context, toStart, retry));
   }
+}
+
+/** True if no signal would announce that a further request can help. */
+function needsPolling(
+  started: StartResult,
+  end: FinishedJob | undefined,
+  { isRequired, isRetry }: StartHandle,
+): boolean {
+  // The resource may start on this node, or the peers may bring a CIB without it.
+  if (started.is === 'left-to-resource') return true;
+  // The retry has reset the failure of the unit.
+  if (started.is === 'refused') return isRetry === true;
+  return isRequired && wasSkipped(end);
 }
 
 function wasSkipped(end: FinishedJob | undefined): boolean {
@@ -223,7 +234,11 @@ async function waitUntilStartIsDue(
 /** systemd stops an idle automounted file system, and a unit whose device or other dependency has gone. */
 async function hasSystemdStoppedSince(unit: string, since: Milliseconds, systemd: Systemd): Promise<boolean> {
   const facts = await systemd.unit(unit);
-  return hasGoneDownSince(facts, since) && !(await isDownByRequest(facts, facts.activeExitAt, [], systemd));
+  if (!hasGoneDownSince(facts, since)) return false;
+  // A retry would not notice that somebody has stopped one of these, because the unit does not pull them in.
+  const owners = [...facts.partOf, ...facts.triggeredBy.filter(name => name.endsWith('.automount'))];
+  if (!(await systemd.list(owners)).every(isUpWithoutJob)) return false;
+  return !(await isDownByRequest(facts, facts.activeExitAt, [], systemd));
 }
 
 function hasGoneDownSince({ activeState, job, activeExitAt }: UnitFacts, since: Milliseconds): boolean {

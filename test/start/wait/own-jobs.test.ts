@@ -24,12 +24,35 @@ test('a further run cancels the job of an earlier one', async () => {
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(705_000);
 });
 
-test('an entry that only a later service requires delays the cluster until the deadline', async () => {
-  const file = startsStore('', `${dataEntry}services: [corosync, pacemaker, { unit: app, requires: [store] }]`);
+test('an optional entry of a later service delays the cluster until the deadline', async () => {
+  const services = 'services: [corosync, pacemaker, { unit: app, requires: [store] }]';
+  const file = startsStore(', required: false', `${dataEntry}${services}`);
   const node = await lateBy(10_000, { file, units: [hangs, { name: 'app.service' }] });
   await node.run('up');
   expect(node.startsOf(pacemaker)[0]).toBeGreaterThan(600_000);
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(605_000);
+});
+
+test.each([
+  { start: { takes: 60_000 }, backups: 1, latest: 65_000 },
+  { start: { ends: 'never' }, backups: 0, latest: 605_000 },
+] as const)(
+  'the job stays until the deadline if another one requires it: $start',
+  async ({ start, backups, latest }) => {
+    const backup: VirtualUnit = { name: 'backup.service', requires: [store], after: [store] };
+    const units = [{ ...hangs, remainAfterExit: true, starts: [start] }, backup];
+    const node = await boot({ file: startsStore(optional), units });
+    node.systemctl(15_000, 'start', backup.name);
+    await node.run('up');
+    expect(node.startsOf(backup.name)).toHaveLength(backups);
+    expect(node.startsOf(pacemaker)[0]).toBeLessThan(latest);
+  },
+);
+
+test('the record keeps no job that has ended', async () => {
+  const node = await boot({ file: startsStore(), units: [{ name: store, starts: [fails] }] });
+  await node.run('up');
+  expect((await node.ports.files.read('/run/muster/results'))?.split('own-job').length).toBeLessThanOrEqual(2);
 });
 
 test('the job of the boot stays, as on an enabled node', async () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { pacemaker, pcsd } from '../../../src/cluster/unit-names.ts';
+import { SystemdError } from '../../../src/system/systemd/systemd.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { boot } from '../gate/support/boot.ts';
 import { fails, startsStore, store } from './support/store.ts';
@@ -48,6 +49,28 @@ test('the retries do not use up the start limit of the unit', async () => {
   const node = await boot({ file: startsStore(), units });
   await node.run('up');
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(30_000);
+});
+
+test('the retries go on if systemd refuses to reset the unit', async () => {
+  const node = await boot({ file: startsStore(), units: [{ name: store, starts: [fails, {}] }] });
+  const denial = new SystemdError('systemd-refused', { purpose: 'reset', reason: 'Access denied' });
+  node.world.systemd.resetFailed = () => Promise.reject(denial);
+  await node.run('up');
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(10_000);
+});
+
+test('the retries go on after a refused one', async () => {
+  const scan: VirtualUnit = { name: 'scan.service', type: 'oneshot' };
+  const units = [{ name: store, requires: [scan.name], after: [scan.name], starts: [fails, {}] }, scan];
+  const node = await boot({ file: startsStore(), units });
+  const load = (unit: VirtualUnit) => (): void => {
+    node.world.systemd.write(unit);
+    node.world.systemd.daemonReload();
+  };
+  node.at(2000, load({ ...scan, loadState: 'masked' }));
+  node.at(30_000, load(scan));
+  await node.run('up');
+  expect(node.startsOf(pacemaker)[0]).toBeLessThan(45_000);
 });
 
 test('the cluster does not wait for the retries of an optional unit whose requirement fails', async () => {

@@ -276,7 +276,9 @@ export class WaitingUnitTracker {
 
   /** Gives a stop marker to each parked unit that is down and has none, because another process has listed it. */
   async #addMissingMarkers(saved: readonly ParkedUnit[]): Promise<void> {
-    const entries = saved.filter(entry => this.#isStoppable(entry) && !entry.wasQueued && !entry.isWatched);
+    const unmarked = saved.filter(({ wasQueued, isWatched }) => !wasQueued && !isWatched);
+    // A daemon that has left the file needs one too, because muster no longer takes its stop for one of the cluster.
+    const entries = unmarked.filter(entry => entry.role !== 'own' || this.#isStoppable(entry));
     if (entries.length === 0) return;
     const states = await this.#ports.systemd.list(entries.map(({ unit }) => unit));
     const running = states.filter(isUpOrStarting).map(({ name }) => name);

@@ -5,6 +5,7 @@ import { musterServiceUnit } from '../../../../src/system/muster-units.ts';
 import type { StartScript, VirtualUnit } from '../../../harnesses/simulation/unit.ts';
 import {
   afterBoot,
+  follows,
   lateBy,
   runRepeatedly,
   sync,
@@ -79,6 +80,14 @@ test('after Ctrl-C between the daemons, the boot repeats no oneshot', async () =
   expect(await resumeBoot(node)).toEqual([corosync, pacemaker]);
 });
 
+test('the boot stops the corosync of that run if the service between the daemons then fails', async () => {
+  const failsLate = { ...between, starts: [{ ...fails, takes: 20_000 }] };
+  const node = await lateBy(200_000, withServices('corosync, between, pacemaker', [failsLate]));
+  node.at(210_000, () => node.world.stop?.request('SIGINT'));
+  await typeAt(node, 180_000, 'up');
+  expect(await resumeBoot(node)).toEqual([]);
+});
+
 test('a muster up that times out leaves the jobs queued until bootWait', async () => {
   const file = 'version: 1\nbootWait: 8min\nprerequisites: { data: { path: /srv/data, timeout: 30s } }\n';
   const node = await lateBy(200_000, { file, enabled: [afterBoot] });
@@ -94,4 +103,12 @@ test.each([20_000, 120_000])('muster down of a file without daemons at %i ms lea
   expect(await typeAt(node, time, 'down', '--config', '/root/tool.yaml')).toBe(0);
   expect(await resumeBoot(node)).toEqual([corosync, pacemaker]);
   expect(node.world.systemd.activeUnits([tool.name])).toEqual([]);
+});
+
+test('muster down of a file with a parked unit keeps that unit down', async () => {
+  const node = await lateBy(200_000, { enabled: [follows] });
+  node.world.host.files.put('/root/tool.yaml', { text: 'version: 1\nservices: [follows]\n' });
+  await typeAt(node, 120_000, 'down', '--config', '/root/tool.yaml');
+  await resumeBoot(node);
+  expect(node.startsOf(follows.name)).toEqual([]);
 });

@@ -47,6 +47,15 @@ test.each(['agent', 'corosync, pcsd'])('the enabled daemons still start after a 
   expect(node.startsOf(pacemaker)).toHaveLength(1);
 });
 
+test('a stop of a daemon that has left the file counts', async () => {
+  const node = await changeFile(waitsForData(), waitsForData('services: [corosync, pcsd]'), agent, []);
+  node.world.host.files.put(enablementSymlinkPath(corosync));
+  node.systemctl(250_000, 'stop', pacemaker);
+  await runUntilEnd(node);
+  await node.pass(10_000);
+  expect(node.startsOf(pacemaker)).toEqual([]);
+});
+
 test.each<[string, Partial<VirtualUnit>]>([
   ['is enabled', {}],
   ['is generated', { unitFileState: 'generated' }],

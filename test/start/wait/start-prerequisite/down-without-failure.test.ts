@@ -45,3 +45,14 @@ test.each(['masked', 'bad-setting'] as const)('muster starts a %s unit after its
   await runRepeatedly(node, 3);
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(35_000);
 });
+
+test.each<[string, VirtualUnit, string[]]>([
+  ['storage.target', { name: store, partOf: ['storage.target'] }, []],
+  ['srv.automount', { name: 'srv.mount', triggeredBy: ['srv.automount'] }, ['srv.mount']],
+])('a stop of %s is a request, and no retry undoes it', async (owner, unit, alsoStopped) => {
+  const file = startsStore('', dataEntry).replace('unit: store', `unit: ${unit.name}`);
+  const node = await lateBy(300_000, { file, units: [unit, { name: owner, initially: 'active' }] });
+  node.systemctl(60_000, 'stop', owner, ...alsoStopped);
+  await node.run('up');
+  expect(node.startsOf(unit.name)).toHaveLength(1);
+});

@@ -4,7 +4,6 @@ import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts'
 import {
   bootAndPark,
   bootWithoutSan,
-  defaultConfig,
   onDummies,
   parksSoon,
   sanReturns,
@@ -122,7 +121,7 @@ compareBesideEnable([
   {
     ...onDummies,
     title: 'a typed run with a service between the daemons',
-    config: `${defaultConfig}services: [route, corosync, between, pacemaker]\n`,
+    config: `${parksSoon}services: [route, corosync, between, pacemaker]\n`,
     site: {
       'route.service': runsOnlyOnce.replace('RequiredBy=corosync.service', 'WantedBy=multi-user.target'),
       'between.service': oneshot({
@@ -134,7 +133,7 @@ compareBesideEnable([
       {
         title: 'after its end, no oneshot runs again',
         steps: [
-          ...bootWithoutSan,
+          ...bootAndPark,
           withMuster('touch /run/pauses'),
           takesOver,
           sanReturns,
