@@ -185,7 +185,8 @@ export interface ConditionOptions extends PollingSchedule {
 
 /** The run that waits for a condition. */
 export interface WaitingRun {
-  startOnce(unit: UnitToStart): void;
+  /** Calls `onLeftToClient` instead if the start would pull in a service of the file, which may wait for this prerequisite. */
+  startOnce(unit: UnitToStart, onLeftToClient: () => void): void;
   /** True if the unit is on the list of those that start with the cluster. */
   isParked(unit: string): Promise<boolean>;
   /** True if a run of this boot has called `recordFinish` for the unit. */

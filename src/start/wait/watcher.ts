@@ -84,7 +84,8 @@ export class PrerequisiteWatcher {
     // it.
     const startsAgain = isBootRun(context) && (required || spec.kind === 'unit');
     const run: WaitingRun = {
-      startOnce: unit => void this.#startOnDemand(unit).catch(ignoreAbort(this.#end.signal)),
+      startOnce: (unit, onLeftToClient) =>
+        void this.#startOnDemand(unit, onLeftToClient).catch(ignoreAbort(this.#end.signal)),
       isParked: async id => (await readParkedUnits(context.ports)).some(({ unit }) => unit === id),
       hasSeenFinish: unit => context.progress.earlierRuns.isRecorded('ran', unit),
       recordFinish: unit => context.progress.earlierRuns.record('ran', unit),
@@ -196,8 +197,9 @@ export class PrerequisiteWatcher {
     if (skipReason !== undefined) await this.#skipInDryRun(skipReason);
   }
 
-  async #startOnDemand(unit: UnitToStart): Promise<void> {
+  async #startOnDemand(unit: UnitToStart, onLeftToClient: () => void): Promise<void> {
     const started = await startUnitOnce(this.#context, unit, this.#startHandle);
+    if (started.is === 'needs-service') onLeftToClient();
     if (started.is === 'would-start') await this.#skipInDryRun(startedByMuster);
   }
 

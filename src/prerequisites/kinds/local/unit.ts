@@ -140,14 +140,22 @@ function withServiceRules(rules: UnitConditionRules, ports: Ports, run: WaitingR
 
 /** Starts a socket-activated service once, because its first client may be the cluster itself. */
 function withFirstStart(condition: Condition, toStart: UnitToStart, run: WaitingRun): Condition {
-  let isRequested = false;
-  const watch: Condition['watch'] = (report, signal) =>
+  const listens = met(`${toStart.unit} runs on demand, and its socket listens`);
+  let start: 'due' | 'requested' | 'left-to-client' = 'due';
+  const watch: Condition['watch'] = (report, signal) => {
+    let awaitsClient = false;
+    const leaveToClient = (): void => {
+      start = 'left-to-client';
+      if (awaitsClient && !signal.aborted) report(listens);
+    };
     condition.watch(observation => {
-      report(observation);
-      if (observation.reasonCode !== 'awaits-client' || isRequested) return;
-      isRequested = true;
-      run.startOnce(toStart);
+      awaitsClient = observation.reasonCode === 'awaits-client';
+      report(awaitsClient && start === 'left-to-client' ? listens : observation);
+      if (!awaitsClient || start !== 'due') return;
+      start = 'requested';
+      run.startOnce(toStart, leaveToClient);
     }, signal);
+  };
   return { ...condition, watch };
 }
 

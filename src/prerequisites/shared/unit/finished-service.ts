@@ -3,7 +3,7 @@ import type { Ports } from '../../../system/ports.ts';
 import { hasReturnedFromRescue } from '../../../system/systemd/earlier-boots.ts';
 import { readLoggedFinish } from '../../../system/systemd/logged-finish.ts';
 import { exitedCode, type UnitDetails } from '../../../system/systemd/properties.ts';
-import type { WaitingRun } from '../../condition.ts';
+import { met, type WaitingRun } from '../../condition.ts';
 import type { UnitConditionContext, UnitConditionRules } from './unit-condition.ts';
 
 type Wanted = 'active' | 'finished';
@@ -18,6 +18,12 @@ export function hasFinished(
   const wasReset = unit.stateChangeAt > unit.inactiveEnterAt;
   const hasRun = ran || (unit.inactiveEnterAt > 0 && !wasReset);
   return hasRun && (isOneshot || wanted === 'finished');
+}
+
+/** If ExecCondition= or the start limit has kept the unit from running again, its earlier run still counts. */
+function wasRepeatRefused({ service }: UnitDetails, wanted: Wanted): boolean {
+  if (service?.result !== 'exec-condition' && service?.result !== 'start-limit-hit') return false;
+  return wanted === 'finished' || (service.type === 'oneshot' && !service.remainAfterExit);
 }
 
 /**
@@ -42,6 +48,8 @@ export function withForgottenFinish(
   return {
     ...rules,
     async byDetails(details, context) {
+      if (wasRepeatRefused(details, wanted) && run?.hasSeenFinish(details.name))
+        return met(`${details.name} has finished successfully`);
       if (hasFinished(details, context, 'finished')) run?.recordFinish(details.name);
       else if (context.failures === 'seen') run?.forgetFinish(details.name);
       const ran = context.ran || (await hasRunUnseen(details, context.signal));

@@ -6,8 +6,9 @@ import { readAwaitedUnitIds } from '../unit-ids.ts';
 import { CorosyncProviders } from './corosync-providers.ts';
 import { startCorosyncToExposeFailure, type ExpectedCorosyncFailure } from './expected-corosync-failure.ts';
 import { cancelMusterStartJob } from './park-jobs.ts';
-import type { ParkedUnit } from './parked-list.ts';
-import { startParkedUnits } from './pending-starts.ts';
+import { readParkedUnits, type ParkedUnit } from './parked-list.ts';
+import { findAwaitedPartsOfCluster, startAheadOfCluster } from './parked-prerequisite.ts';
+import { findUnitsStillStopping, startParkedUnits, waitForStopJobs } from './pending-starts.ts';
 
 interface GateLoop {
   /** Is called when `startDueUnits` has more to do. */
@@ -62,15 +63,23 @@ export class ParkedUnitStarter {
   async #startOtherUnits(): Promise<void> {
     const { ports, stop } = this.#context;
     const isDue = await this.readWhichStartWithoutCluster();
-    await startParkedUnits({ isDue, isClusterLeftDown: true }, ports, stop.signal);
+    // A unit with Before=corosync.service ends its stop only after corosync.
+    const parts = (await readParkedUnits(ports)).filter(entry => entry.role === 'needs' && isDue(entry));
+    await waitForStopJobs(await findUnitsStillStopping(parts, ports.systemd), ports, stop.signal);
+
+    const startUnit = (unit: string, dropped: readonly string[]): Promise<unknown> =>
+      startAheadOfCluster(this.#context, unit, dropped, isDue);
+    await startParkedUnits({ isDue, isClusterLeftDown: true, startUnit }, ports, stop.signal);
   }
 
   /** A unit starts without the cluster if corosync cannot start, or if a prerequisite waits for the unit. */
   async readWhichStartWithoutCluster(): Promise<(parked: ParkedUnit) => boolean> {
     const awaited = await readAwaitedUnitIds(this.#context, { beforeCorosync: true });
     const isDueWithoutCorosync = this.#isFailureExpected ? await this.#providers.readWhichMayStart() : () => false;
+    const parts = await findAwaitedPartsOfCluster(awaited, this.#context);
     return entry => {
-      if (entry.role === 'own' || entry.role === 'needs') return false;
+      if (entry.role === 'own') return false;
+      if (entry.role === 'needs') return parts.includes(entry.unit);
       return awaited.has(entry.unit) || isDueWithoutCorosync(entry);
     };
   }

@@ -1,11 +1,14 @@
-/** A later service's prerequisite may name a parked unit with `start: true`. A request for it would lose its order. */
+/** A prerequisite may name a parked unit. This decides when that unit starts, and what may start with it. */
+import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../../config/deferred-prerequisites.ts';
-import type { UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { getClusterStackState, type RunContext } from '../../context/run-context.ts';
+import { requestUnitStartWithout } from '../partial-start.ts';
 import { findUnitsWithStoppedMarker } from '../stops/stop-markers.ts';
 import { readAwaitedUnitIds } from '../unit-ids.ts';
-import { mergeParkedLists, readParkedUnits, readUnitsThatWaited } from './parked-list.ts';
-import { isMaskedOrNewlyDisabled } from './pending-starts.ts';
+import { mergeParkedLists, readParkedUnits, readUnitsThatWaited, type ParkedUnit } from './parked-list.ts';
+import { isMaskedOrNewlyDisabled, startWithout } from './pending-starts.ts';
 import { listUntried } from './premature-units.ts';
 
 /** True if the cluster does not wait for the unit, and the unit will start with the cluster or in its service's turn. */
@@ -21,4 +24,38 @@ export async function startsInItsTurn(unit: UnitFacts, context: RunContext): Pro
   const isStillParked = getClusterStackState(context) === 'down' || (entry.isLate && !entry.wasQueued);
   if (!isStillParked || listUntried([unit]).length === 0) return false;
   return (await findUnitsWithStoppedMarker([unit.id], ports.systemd)).length === 0;
+}
+
+/** muster's own stop of a daemon takes down and parks a unit with PartOf=, although that unit can run without the daemon. */
+export async function findAwaitedPartsOfCluster(
+  awaited: ReadonlySet<string>,
+  { ports }: RunContext,
+): Promise<string[]> {
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const listUsed = (facts: UnitFacts): string[] =>
+    isUp(facts) ? [] : [...listPulledInUnits(facts), ...facts.requisite];
+  const parts: string[] = [];
+  for (const { unit, role } of await readParkedUnits(ports)) {
+    if (role !== 'needs' || !awaited.has(unit)) continue;
+    const used = await findReachableUnits([unit], readUnit, listUsed);
+    if (!clusterDaemonUnits.some(daemon => used.has(daemon))) parts.push(unit);
+  }
+  return parts;
+}
+
+/** The request leaves out the parked units that this one only wants, so that they keep their order after the cluster. */
+export async function startAheadOfCluster(
+  context: RunContext,
+  unit: string,
+  dropped: readonly string[],
+  isDue: (parked: ParkedUnit) => boolean,
+): Promise<unknown> {
+  const { ports, stop } = context;
+  const [facts, parked] = await Promise.all([ports.systemd.unit(unit), readParkedUnits(ports)]);
+  const waiting = parked.filter(entry => entry.role === 'follows' && !entry.wasQueued && !isDue(entry));
+  const later = waiting
+    .map(entry => entry.unit)
+    .filter(name => facts.wants.includes(name) && !facts.after.includes(name));
+  if (later.length === 0) return startWithout(unit, dropped, ports.systemd, stop.signal);
+  return requestUnitStartWithout([...dropped, ...later], context, facts, stop.signal);
 }

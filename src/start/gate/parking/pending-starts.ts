@@ -191,7 +191,7 @@ async function resetStartLimit(facts: UnitFacts, systemd: Systemd): Promise<void
   if (isTrigger(facts.name)) await resetTriggeredUnit(facts, systemd);
 }
 
-async function startWithout(
+export async function startWithout(
   unit: string,
   omitted: readonly string[],
   systemd: Systemd,

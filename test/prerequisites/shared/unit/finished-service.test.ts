@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { pacemaker } from '../../../../src/cluster/unit-names.ts';
 import type { Observation } from '../../../../src/prerequisites/condition.ts';
 import { createCondition, type ConditionSpec } from '../../../../src/prerequisites/spec.ts';
 import { createVirtualCommands } from '../../../harnesses/simulation/commands.ts';
+import { lateBy } from '../../../start/gate/support/boot.ts';
 import { plainService } from '../../../support/unit-details.ts';
 import { formatLoggedEnd } from '../../../system/systemd/support/logged-ends.ts';
 import { specOf } from '../../support/explain.ts';
@@ -40,3 +42,16 @@ test('a forgotten run does not keep not: unmet', async () => {
   const spec = specOf('not', { parts: [active] });
   expect(await checkUnloadedUnit({ spec, journal: success })).toMatchObject({ status: 'met' });
 });
+
+test.each(['condition-unmet', 'exec-condition'] as const)(
+  'a success outlasts a repeat that ends with %s',
+  async ends => {
+    const file = `version: 1\nprerequisites: [${unit}, { path: /srv/data }]\n`;
+    const node = await lateBy(30_000, {
+      file,
+      enabled: [{ name: unit, type: 'oneshot', starts: [{ takes: 10 }, { ends }] }],
+    });
+    node.systemctl(10_000, 'start', unit);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
+  },
+);

@@ -127,3 +127,15 @@ test('a service that is bound to pacemaker is unmet if somebody stops it before 
   await node.run('up');
   expect(node.startsOf(pacemaker)).toEqual([]);
 });
+
+test('a service that pulls in a service of the file is left to its first client', async () => {
+  const store = { name: 'store.service' };
+  const node = await boot({
+    file: `version: 1\nprerequisites: [${service}]\nservices: [store, corosync, pacemaker]`,
+    enabled: [store],
+    gated: [store.name],
+    units: [socket, { ...exitsWhenIdle, wants: [store.name], after: [store.name] }],
+  });
+  expect([(await node.run('up')).code, node.startsOf(service)]).toEqual([0, []]);
+  expect(node.startsOf(pacemaker)).toHaveLength(1);
+});

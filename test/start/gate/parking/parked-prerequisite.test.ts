@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { follows, lateBy } from '../support/boot.ts';
+import { corosync, pacemaker } from '../../../../src/cluster/unit-names.ts';
+import { boot, follows, lateBy, runRepeatedly, sync } from '../support/boot.ts';
 
 const web = { name: 'web.service' };
 const prerequisites = `{ data: { path: /srv/data }, store: { unit: ${follows.name}, start: true } }`;
@@ -18,4 +19,30 @@ test.each([
   node.systemctl(dataAt + 1000, 'start', follows.name);
   expect([(await node.run('up')).code, (await node.run('up')).code]).toEqual([124, 0]);
   expect(node.startsOf(follows.name).map(time => time > dataAt)).toEqual([scene.waits]);
+});
+
+const tunnel = { name: 'tunnel.service', partOf: [corosync], before: [corosync], unitFileState: 'enabled' };
+
+test('a part of corosync returns after muster has stopped corosync for a slow service', async () => {
+  const file = 'version: 1\nprerequisites: [tunnel]\nservices: [corosync, sync, pacemaker]';
+  const node = await boot({ file, enabled: [tunnel, sync], gated: [sync.name] });
+  expect([await runRepeatedly(node, 3), node.world.isActive('pacemaker')]).toEqual([[124, 0], true]);
+});
+
+test('a part of corosync returns for a second attempt of the stack', async () => {
+  const node = await boot({
+    file: 'version: 1\nprerequisites: [tunnel]\nstack: { attempts: 2 }',
+    enabled: [tunnel],
+    daemons: { pacemaker: { starts: [{ dies: { after: 500, exitStatus: 1 } }, {}] } },
+  });
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 2]);
+});
+
+test('an early start leaves out a wanted unit that comes after pacemaker', async () => {
+  const store = { name: 'store.service' };
+  const app = { name: 'app.service', after: [store.name], wants: [store.name, follows.name] };
+  const file = 'version: 1\nprerequisites: [app, { path: /srv/data }]\nservices: [store, corosync, pacemaker]';
+  const node = await lateBy(30_000, { file, enabled: [store, app, follows], gated: [store.name] });
+  expect((await node.run('up')).code).toBe(0);
+  expect(node.startsOf(follows.name)).toEqual(node.startsOf(pacemaker));
 });

@@ -1,5 +1,5 @@
 /** A hold of the rejoin guard has ended, so the node must start although something goes wrong. */
-import { endsReady } from '../../lab/support/beside-enable/checks.ts';
+import { endsReady, neverStarts } from '../../lab/support/beside-enable/checks.ts';
 import { compareBesideEnable } from '../../lab/support/beside-enable/compare.ts';
 import { cutShort } from '../../lab/support/beside-enable/events/fallback.ts';
 import { replaceProgram } from '../../lab/support/beside-enable/fault-steps.ts';
@@ -11,7 +11,7 @@ import {
   withMuster,
   type Step,
 } from '../../lab/support/beside-enable/life.ts';
-import { isIn } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
+import { afterCluster, isIn } from '../../lab/support/beside-enable/waiting-unit-steps.ts';
 
 const crashOnceUp: readonly Step[] = [
   waitFor('pacemaker.service'),
@@ -63,6 +63,39 @@ compareBesideEnable([
         ],
         wanted: 'up',
         checks: [endsReady],
+      },
+    ],
+  },
+  {
+    ...onDummies,
+    title: 'a node with a service is held after a crash',
+    config: `${defaultConfig}rejoin: { afterUncleanShutdown: hold }\nservices: [corosync, pacemaker, app]\n`,
+    site: { 'app.service': afterCluster() },
+    events: [
+      {
+        title: 'a release undoes no stop',
+        steps: [
+          boot,
+          ...crashOnceUp,
+          isHeld,
+          'systemctl stop app',
+          withMuster('muster release'),
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+        checks: [neverStarts('app.service')],
+      },
+      {
+        title: 'a release follows a lone corosync',
+        steps: [
+          boot,
+          ...crashOnceUp,
+          isHeld,
+          'systemctl start corosync',
+          withMuster('muster release'),
+          waitFor('app.service'),
+        ],
+        wanted: 'up',
       },
     ],
   },

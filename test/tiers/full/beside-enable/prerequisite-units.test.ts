@@ -180,7 +180,43 @@ function becomesResource(title: string, unit: string): Life {
   };
 }
 
+function repeatedOneshot(title: string, text: string, repeat: string): Life {
+  const files = unitFiles({ 'prep.service': `${text}\nType=oneshot\n[Install]\nWantedBy=multi-user.target\n` });
+  const isSeen = withMuster(until('journalctl -b -u muster | grep -q "prep: met"'));
+  return {
+    ...onDummies,
+    title,
+    config: `${defaultConfig}  prep: { unit: prep }\n`,
+    files,
+    arrange: 'systemctl enable prep',
+    events: [
+      {
+        title: 'its first run still counts',
+        steps: [
+          ...bootWithoutSan,
+          isSeen,
+          repeat,
+          withMuster(untilTwoMoreHeartbeats),
+          sanReturns,
+          waitFor('pacemaker.service'),
+        ],
+        wanted: 'up',
+      },
+    ],
+  };
+}
+
 compareBesideEnable([
+  repeatedOneshot(
+    'with a oneshot whose ExecCondition= refuses a repeat',
+    '[Service]\nExecCondition=/bin/test ! -e /run/prep\nExecStart=/bin/mkdir /run/prep',
+    'systemctl start prep',
+  ),
+  repeatedOneshot(
+    'with a oneshot whose start limit refuses a repeat',
+    '[Unit]\nStartLimitBurst=1\nStartLimitIntervalSec=1h\n[Service]\nExecStart=/bin/true',
+    '! systemctl start prep',
+  ),
   slowPrerequisite,
   failingUnit,
   failingOptionalUnit,

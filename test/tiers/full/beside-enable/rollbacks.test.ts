@@ -148,12 +148,35 @@ const crash: Life = {
   ],
 };
 
+const partOfCorosync: Life = {
+  ...onDummies,
+  title: 'a prerequisite is part of corosync',
+  config: 'version: 1\nprerequisites: [tunnel]\nstack: { attempts: 2, settle: 20s }\n',
+  site: { 'tunnel.service': `[Unit]\nPartOf=corosync.service\nBefore=corosync.service\n${daemon}` },
+  files: unitFiles({ 'pacemaker.service.d/restart.conf': '[Service]\nRestart=no\n' }),
+  events: [
+    {
+      title: 'it returns for the next attempt',
+      steps: [
+        boot,
+        waitFor('pacemaker.service'),
+        withMuster(untilLogged('pacemaker.service: ready')),
+        `systemctl kill -s KILL pacemaker; ${isIn('pacemaker', 'failed')}`,
+        withEnable('start', 'pacemaker'),
+        waitFor('pacemaker.service'),
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const interruptions = ['a kill of muster', 'a restart of muster', 'a start of pacemaker'] as const;
 
 compareBesideEnable([
   leftRunning,
   cancelledStop,
   crash,
+  partOfCorosync,
   startBeforeNextRun,
   duringStopOf('needer', 'attempts: 2', ['that stop', ...interruptions]),
   duringStopOf('pacemaker', 'attempts: 2', interruptions),
