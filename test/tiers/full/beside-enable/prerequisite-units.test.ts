@@ -182,7 +182,7 @@ function becomesResource(title: string, unit: string): Life {
 
 function repeatedOneshot(title: string, text: string, repeat: string): Life {
   const files = unitFiles({ 'prep.service': `${text}\nType=oneshot\n[Install]\nWantedBy=multi-user.target\n` });
-  const isSeen = withMuster(until('journalctl -b -u muster | grep -q "prep: met"'));
+  const isSeen = withMuster(untilTwoMoreHeartbeats);
   return {
     ...onDummies,
     title,
@@ -192,14 +192,7 @@ function repeatedOneshot(title: string, text: string, repeat: string): Life {
     events: [
       {
         title: 'its first run still counts',
-        steps: [
-          ...bootWithoutSan,
-          isSeen,
-          repeat,
-          withMuster(untilTwoMoreHeartbeats),
-          sanReturns,
-          waitFor('pacemaker.service'),
-        ],
+        steps: [...bootWithoutSan, isSeen, repeat, isSeen, sanReturns, waitFor('pacemaker.service')],
         wanted: 'up',
       },
     ],
