@@ -139,7 +139,8 @@ async function startUnit(
       await waitUntilUnitHasNoJob(context, stoppingUnit, Infinity, signal);
     } else if (!(await waitIfBootHasRefused(context, request.refused, signal))) {
       note(`muster could not start ${unit}, because ${classifyRefusedStart(unit, request.refused).detail}`);
-      return { is: 'refused' };
+      // systemd announces the repair of the unit itself, but not that of a dependency.
+      return facts.loadState === 'loaded' ? { is: 'refused' } : noJob;
     }
     request = await sendRequest();
   }

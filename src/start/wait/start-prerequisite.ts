@@ -36,8 +36,8 @@ interface PrerequisiteHandle extends StartHandle {
 }
 
 /**
- * The first pause before muster starts a prerequisite's failed unit again. The pauses stay within systemd's default
- * start limit, yet recovered storage is used within half a minute.
+ * The first pause before muster starts a prerequisite's failed unit again. The pauses stay within the default
+ * start limit of its dependencies, yet recovered storage is used within half a minute.
  */
 const firstRetryDelayMs: Milliseconds = 2000;
 const maxRetryDelayMs: Milliseconds = 10_000;
@@ -118,7 +118,7 @@ async function startAfterFailures(
   for (let pause = firstRetryDelayMs; ; pause = Math.min(maxRetryDelayMs, 2 * pause)) {
     const requestedAt = context.ports.clock.now();
     const end = started.is === 'queued' ? await untilAborted(started.job.ended.catch(logError), signal) : undefined;
-    const due = needsPolling(started, end, started === firstStart ? prerequisite : retry)
+    const due = needsPolling(started, end, prerequisite)
       ? 'after-pause'
       : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
@@ -130,16 +130,10 @@ async function startAfterFailures(
 }
 
 /** True if no signal would announce that a further request can help. */
-function needsPolling(
-  started: StartResult,
-  end: FinishedJob | undefined,
-  { isRequired, isRetry }: StartHandle,
-): boolean {
+function needsPolling(started: StartResult, end: FinishedJob | undefined, { isRequired }: StartHandle): boolean {
   // The resource may start on this node, or the peers may bring a CIB without it.
   if (started.is === 'left-to-resource') return true;
-  // The retry has reset the failure of the unit.
-  if (started.is === 'refused') return isRetry === true;
-  return isRequired && wasSkipped(end);
+  return started.is === 'refused' || (isRequired && wasSkipped(end));
 }
 
 function wasSkipped(end: FinishedJob | undefined): boolean {
@@ -176,12 +170,8 @@ async function findDependencyStoppedSince(
   const readUnit = createCachedUnitReader(systemd);
   const [, ...dependencies] = await findReachableUnits([unit], readUnit, listUnitsRequestedWith);
   for (const facts of await Promise.all(dependencies.map(readUnit))) {
-    if (
-      !hasGoneDownSince(facts, since) ||
-      facts.stopWhenUnneeded ||
-      !mayHaveBeenStopped(await systemd.details(facts.name))
-    )
-      continue;
+    if (!hasGoneDownSince(facts, since) || facts.stopWhenUnneeded) continue;
+    if (!mayHaveBeenStopped(await systemd.details(facts.name))) continue;
     if (await isDownByRequest(facts, facts.activeExitAt, [], systemd)) return facts.name;
   }
   return undefined;
@@ -191,9 +181,8 @@ async function findDependencyStoppedSince(
 type StartTime = 'now' | 'after-pause';
 
 /**
- * Resolves when the unit has failed, can be loaded, or has gone down without a request for it. A restarted muster.service may last long,
- * so there it also resolves after each deadline, as a restart would. That repeats a start that systemd has refused or
- * somebody has cancelled.
+ * Resolves when the unit has failed, can be loaded, or has gone down without a request for it. A restarted muster.service
+ * may last long, so there it also resolves after each deadline, which repeats a start that somebody has cancelled.
  */
 async function waitUntilStartIsDue(
   context: RunContext,
