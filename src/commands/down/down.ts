@@ -1,5 +1,4 @@
 import { clusterDaemonUnits, pacemaker, pacemakerRemote } from '../../cluster/unit-names.ts';
-import { readParkedUnits } from '../../start/gate/parking/parked-list.ts';
 import type { ConfiguredServiceUnits } from '../../start/gate/queued-units.ts';
 import { isUp } from '../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listUnitsStoppedWith } from '../../system/systemd/unit-graph.ts';
@@ -39,13 +38,11 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
   return stopUnderLock(context, request);
 }
 
-/** The wait of the boot goes on if another file lists neither a daemon nor a waiting unit. That run keeps the lock then. */
+/** The wait of the boot goes on if another file lists no daemon. That run keeps the lock then. */
 async function isBesideBoot(context: CommandContext, services: ConfiguredServiceUnits): Promise<boolean> {
   if (context.bus === 'user' || context.usesBootFile) return false;
-  return context.withPorts(async ports => {
-    const waiting = [...clusterDaemonUnits, ...(await readParkedUnits(ports)).map(({ unit }) => unit)];
-    return !services.some(({ unit }) => waiting.includes(unit)) && (await isMusterServiceStarting(ports));
-  });
+  if (services.some(({ unit }) => clusterDaemonUnits.includes(unit))) return false;
+  return context.withPorts(isMusterServiceStarting);
 }
 
 async function stopUnderLock(context: CommandContext, request: NodeStopRequest): Promise<number> {

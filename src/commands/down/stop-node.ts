@@ -110,10 +110,16 @@ export async function stopNode(
   await takeLock?.();
   if (sparesBoot) await parkBootJobs();
   if (endsBoot) await withdrawBootUnit(context, ports);
+  else if (!dryRun) await keepInactiveUnitsDown(before, ports);
   const survey = sparesBoot ? await surveyServices(services, ports) : before;
   if (survey.isAllDown) return { ...assessed, ...reportAllDown(context, survey) };
   if (dryRun) return { ...assessed, ...describeStop(context, survey) };
   return { ...assessed, ...(await performStop(context, survey, ports, signal)) };
+}
+
+/** An inactive unit may be parked, and only a stop request keeps it from starting with the cluster. */
+async function keepInactiveUnitsDown({ states }: Survey, { systemd }: Ports): Promise<void> {
+  for (const { name } of states.filter(isInactiveWithoutJob)) await systemd.stop(name);
 }
 
 /** Says what the stop would do, and asks if need be. Returns the objections if nothing may be stopped. */

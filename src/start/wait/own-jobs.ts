@@ -2,7 +2,6 @@
  * Tracks the jobs that muster has created for prerequisites. An enabled node would not have such a job, so it must not
  * keep the cluster down once muster has stopped waiting for its prerequisite.
  */
-import type { Prerequisite } from '../../config/config.ts';
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/text/shell-quote.ts';
 import { hasQueuedStartJob, type Systemd, type SystemdJob } from '../../system/systemd/systemd.ts';
@@ -22,12 +21,12 @@ export async function cancelOwnJobs(
   statuses: WaitStatusByPrerequisite,
   isDeadline: boolean,
 ): Promise<boolean> {
-  const { config, ports, progress, unitStates } = context;
-  const givenUp = config.prerequisites.filter(prerequisite => isGivenUp(prerequisite, statuses, isDeadline));
+  const { ports, progress, unitStates } = context;
+  const givenUp = [...statuses].filter(([, { is }]) => isDeadline || is === 'skipped' || isBrokenOrLate(is));
   let hasCancelled = false;
   for (const unit of units) {
     const id = unitStates.get(unit)?.job?.id;
-    const isOwn = givenUp.some(({ name }) => progress.earlierRuns.isRecorded('own-job', `${id} ${name}`));
+    const isOwn = givenUp.some(([name]) => progress.earlierRuns.isRecorded('own-job', `${id} ${name}`));
     if (id === undefined || !isOwn) continue;
     if (!isDeadline && (await wouldCancelOtherJobs(unit, ports.systemd))) continue;
     if (!(await ports.systemd.cancel(id).catch(logErrorAndUse(false)))) continue;
@@ -38,13 +37,6 @@ export async function cancelOwnJobs(
     hasCancelled = true;
   }
   return hasCancelled;
-}
-
-/** A combination may be met although one of its units still starts. */
-function isGivenUp({ name, required }: Prerequisite, statuses: WaitStatusByPrerequisite, isDeadline: boolean): boolean {
-  const status = statuses.get(name)?.is;
-  if (status === 'skipped' || isBrokenOrLate(status)) return true;
-  return isDeadline && (!required || status === 'holds');
 }
 
 async function wouldCancelOtherJobs(unit: string, systemd: Systemd): Promise<boolean> {

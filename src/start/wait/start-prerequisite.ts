@@ -123,10 +123,22 @@ async function startAfterFailures(
       : await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
     if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
+    // A partial request would run the other dependencies again before systemd refuses it.
+    while (started.is === 'refused' && (await lacksRequirement(toStart.unit, context).catch(ignoreSystemdError)))
+      await context.ports.clock.sleep(pause, signal);
     while (!prerequisite.isAwaited() || (await wouldUndoStop(context, toStart.unit, prerequisite, requestedAt)))
       await context.ports.clock.sleep(pause, signal);
     started = await startOnceServicesRun(context, toStart, retry, await startUnitOnce(context, toStart, retry));
   }
+}
+
+async function lacksRequirement(unit: string, { ports }: RunContext): Promise<boolean> {
+  const readUnit = createCachedUnitReader(ports.systemd);
+  const needed = await findReachableUnits([unit], readUnit, facts =>
+    isUpWithoutJob(facts) ? [] : [...facts.requires, ...facts.bindsTo],
+  );
+  const all = await Promise.all([...needed].map(readUnit));
+  return all.some(facts => facts.loadState !== 'loaded' && isInactive(facts));
 }
 
 /** True if no signal would announce that a further request can help. */

@@ -82,3 +82,9 @@ test('--recover repeats no oneshot before a corosync that still runs', async () 
   expect((await machine.run('up', '--recover', '--yes')).code).toBe(0);
   expect(machine.startsOf(pacemaker)).toHaveLength(2);
 });
+
+test('--recover runs that oneshot if somebody has started corosync alone', async () => {
+  const machine = await createNodeAfter([oneshot], ['start', corosync]);
+  expect((await machine.run('up', '--recover', '--yes')).code).toBe(0);
+  expect(machine.requests()).toContain('start early');
+});

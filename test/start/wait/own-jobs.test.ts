@@ -24,14 +24,17 @@ test('a further run cancels the job of an earlier one', async () => {
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(705_000);
 });
 
-test('an optional entry of a later service delays the cluster until the deadline', async () => {
-  const services = 'services: [corosync, pacemaker, { unit: app, requires: [store] }]';
-  const file = startsStore(', required: false', `${dataEntry}${services}`);
-  const node = await lateBy(10_000, { file, units: [hangs, { name: 'app.service' }] });
-  await node.run('up');
-  expect(node.startsOf(pacemaker)[0]).toBeGreaterThan(600_000);
-  expect(node.startsOf(pacemaker)[0]).toBeLessThan(605_000);
-});
+test.each([true, false])(
+  'an entry of a later service delays the cluster until the deadline, required: %s',
+  async required => {
+    const services = 'services: [corosync, pacemaker, { unit: app, requires: [store] }]';
+    const file = startsStore(`, required: ${required}`, `${dataEntry}${services}`);
+    const node = await lateBy(10_000, { file, units: [hangs, { name: 'app.service' }] });
+    await node.run('up');
+    expect(node.startsOf(pacemaker)[0]).toBeGreaterThan(600_000);
+    expect(node.startsOf(pacemaker)[0]).toBeLessThan(605_000);
+  },
+);
 
 test.each([
   { start: { takes: 60_000 }, backups: 1, latest: 65_000 },

@@ -80,3 +80,15 @@ test('the cluster does not wait for the retries of an optional unit whose requir
   await node.run('up');
   expect(node.startsOf(pacemaker)[0]).toBeLessThan(5000);
 });
+
+test('a masked requirement makes muster repeat no other dependency', async () => {
+  const [scan, masked] = ['scan.service', 'masked.service'];
+  const units: VirtualUnit[] = [
+    { name: store, requires: [masked], wants: [scan, pacemaker], after: [scan, masked] },
+    { name: scan, type: 'oneshot' },
+    { name: masked, loadState: 'masked' },
+  ];
+  const node = await boot({ file: startsStore(), units });
+  await node.run('up');
+  expect(node.requests().filter(request => request.includes('scan'))).toHaveLength(1);
+});

@@ -1,7 +1,7 @@
 /** A prerequisite may name a parked unit. This decides when that unit starts, and what may start with it. */
 import { clusterDaemonUnits } from '../../../cluster/unit-names.ts';
 import { findDeferredPrerequisites } from '../../../config/deferred-prerequisites.ts';
-import { isUp, type UnitFacts } from '../../../system/systemd/systemd.ts';
+import { isUp, type Systemd, type UnitFacts } from '../../../system/systemd/systemd.ts';
 import { createCachedUnitReader, findReachableUnits, listPulledInUnits } from '../../../system/systemd/unit-graph.ts';
 import { getClusterStackState, type RunContext } from '../../context/run-context.ts';
 import { requestUnitStartWithout } from '../partial-start.ts';
@@ -53,9 +53,19 @@ export async function startAheadOfCluster(
   const { ports, stop } = context;
   const [facts, parked] = await Promise.all([ports.systemd.unit(unit), readParkedUnits(ports)]);
   const waiting = parked.filter(entry => entry.role === 'follows' && !entry.wasQueued && !isDue(entry));
-  const later = waiting
-    .map(entry => entry.unit)
-    .filter(name => facts.wants.includes(name) && !facts.after.includes(name));
+  const wanted = facts.wants.filter(name => !facts.after.includes(name) && waiting.some(entry => entry.unit === name));
+  const later = await keepUnitsAfterDaemons(wanted, ports.systemd);
   if (later.length === 0) return startWithout(unit, dropped, ports.systemd, stop.signal);
   return requestUnitStartWithout([...dropped, ...later], context, facts, stop.signal);
+}
+
+/** Any other unit waits only for a service before the daemons, and may provide a prerequisite. */
+async function keepUnitsAfterDaemons(units: readonly string[], systemd: Systemd): Promise<string[]> {
+  const readUnit = createCachedUnitReader(systemd);
+  const later: string[] = [];
+  for (const unit of units) {
+    const earlier = await findReachableUnits([unit], readUnit, facts => (isUp(facts) ? [] : facts.after));
+    if (clusterDaemonUnits.some(daemon => earlier.has(daemon))) later.push(unit);
+  }
+  return later;
 }

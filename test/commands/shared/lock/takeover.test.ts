@@ -109,6 +109,6 @@ test('muster down of a file with a parked unit keeps that unit down', async () =
   const node = await lateBy(200_000, { enabled: [follows] });
   node.world.host.files.put('/root/tool.yaml', { text: 'version: 1\nservices: [follows]\n' });
   await typeAt(node, 120_000, 'down', '--config', '/root/tool.yaml');
-  await resumeBoot(node);
+  expect(await resumeBoot(node)).toEqual([corosync, pacemaker]);
   expect(node.startsOf(follows.name)).toEqual([]);
 });

@@ -46,3 +46,13 @@ test('an early start leaves out a wanted unit that comes after pacemaker', async
   expect((await node.run('up')).code).toBe(0);
   expect(node.startsOf(follows.name)).toEqual(node.startsOf(pacemaker));
 });
+
+test('an early start brings a wanted unit that waits for no daemon', async () => {
+  const store = { name: 'store.service' };
+  const helper = { name: 'helper.service', after: [store.name] };
+  const app = { name: 'app.service', after: [store.name], wants: [store.name, helper.name] };
+  const file = 'version: 1\nprerequisites: [app, { path: /srv/data }]\nservices: [store, corosync, pacemaker]';
+  const node = await lateBy(30_000, { file, enabled: [store, app], units: [helper], gated: [store.name] });
+  await node.run('up');
+  expect(node.startsOf(helper.name)).toEqual(node.startsOf(app.name));
+});
