@@ -202,7 +202,7 @@ function repeatedOneshot(title: string, text: string, repeat: string): Life {
 compareBesideEnable([
   repeatedOneshot(
     'with a oneshot whose ExecCondition= refuses a repeat',
-    '[Service]\nExecCondition=/bin/test ! -e /run/prep\nExecStart=/bin/mkdir /run/prep',
+    '[Service]\nExecCondition=/usr/bin/test ! -e /run/prep\nExecStart=/bin/mkdir /run/prep',
     'systemctl start prep',
   ),
   repeatedOneshot(
