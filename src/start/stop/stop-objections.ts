@@ -32,6 +32,8 @@ export interface StopObjection {
 }
 
 const memberDaemons = 'corosync pacemaker';
+type DaemonNames = typeof memberDaemons | 'pacemaker_remote';
+
 const timeout = 10_000;
 const nodeNameTimeoutMs = 5000;
 /** If a lock manager runs, as a unit or as such a resource, muster checks before a stop who uses its locks. */
@@ -73,7 +75,7 @@ export async function findObjectionsToStop(
 
 function findResourceObjections(
   resources: ResourcesHere | UnknownState | undefined,
-  daemons: string,
+  daemons: DaemonNames,
 ): (StopObjection | undefined)[] {
   if (resources === undefined) return [];
   if ('reason' in resources) return [createUnknownStateObjection(resources, daemons)];
@@ -218,7 +220,10 @@ export const pacemakerKnowsNoNodesReason: UnknownState = {
   reason: 'pacemaker knows no nodes, because its controller has not joined',
 };
 
-export function createUnknownStateObjection({ reason }: UnknownState, daemons = memberDaemons): StopObjection {
+export function createUnknownStateObjection(
+  { reason }: UnknownState,
+  daemons: DaemonNames = memberDaemons,
+): StopObjection {
   const message = `muster cannot find out what a stop would do to the cluster: ${reason}`;
   const remedy = `check the daemons: systemctl status ${daemons}; check what is running here (processes, mounts, addresses); if it may be stopped, add --force`;
   return { code: 'unseen', message, remedy };
