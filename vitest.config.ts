@@ -21,14 +21,15 @@ const notInQuickSet = [
   'test/tiers/lab/advice/{diagnosis,late-journal,next-boot,obstacles,stopped-resources,takeover}.test.ts',
   'test/tiers/lab/beside-enable/{fallback,main-events,site}.test.ts',
   'test/tiers/lab/boot/{faults,install,poweroff,resource-unit,same-at-boot,sandbox}.test.ts',
-  'test/tiers/lab/daemons/{cluster-view,more-services,qdevice,readiness,remote-node}.test.ts',
+  'test/tiers/lab/daemons/{cluster-contract,cluster-view,more-services,qdevice,readiness,remote-node}.test.ts',
   'test/tiers/lab/recovery/{crash-record,down,pause,recover-fenced,recover,rejoin}.test.ts',
   'test/tiers/node/advice/{finding-sites,findings,run-findings}.test.ts',
-  'test/tiers/node/boot/{deadline,failed-login,private-file,realistic-boot,wait-messages}.test.ts',
+  'test/tiers/node/boot/{broken-unit,deadline,failed-login,private-file,realistic-boot,wait-messages}.test.ts',
   'test/tiers/node/gate/random-sites.test.ts',
   'test/tiers/node/install/{deploy,earlier-unit,executable,init,init-sites,stop-order}.test.ts',
   'test/tiers/node/prerequisites/{events,flapping-link,local-kinds,network-kinds,requires,site-needs}.test.ts',
   'test/tiers/node/run/{bus,bus-limits,reload-and-skip,signals,whole-stack}.test.ts',
+  'test/tiers/systemd/{dbus-faults,terminal}.test.ts',
 ];
 /** `npm run test:full` continues where its last call on the same code has ended. */
 const leftOut = isFull ? passedFiles(process.env['MUSTER_RESULTS']) : notInQuickSet;
