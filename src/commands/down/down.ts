@@ -38,7 +38,7 @@ export async function runDownCommand(context: CommandContext<VerbOptions<'down'>
   return stopUnderLock(context, request);
 }
 
-/** The wait of the boot goes on if another file lists no daemon. That run keeps the lock then. */
+/** True if muster.service waits and `--config` lists no daemon. muster.service then goes on, and keeps its lock. */
 async function isBesideBoot(context: CommandContext, services: ConfiguredServiceUnits): Promise<boolean> {
   if (context.bus === 'user' || context.usesBootFile) return false;
   if (services.some(({ unit }) => clusterDaemonUnits.includes(unit))) return false;

@@ -68,6 +68,7 @@ function isFollowed(context: RunContext, service: Service): boolean {
   if (!isOfBoot(context) || !blocksNextServices(service)) return false;
   const { config } = context;
   const { unit } = service;
+  // muster.service resumes after a typed run that has requested no daemon, and then follows such a service itself.
   if (comesBeforeDaemons(unit, config)) return isBootRun(context);
   return unit === getResourceManagerUnit(config) || comesBetweenDaemons(unit, config);
 }

@@ -59,11 +59,12 @@ async function markOneshotsBeforeCorosync(context: RunContext): Promise<void> {
   if (!isUp(context.unitStates.get(corosync))) return;
   const units = listServiceUnits(context.config);
   const earlier = listDownBeforeLastDaemon(context).filter(({ unit }) => units.indexOf(unit) < units.indexOf(corosync));
-  // An upgrade may have started corosync alone, without its oneshots.
   const manager = await context.ports.systemd.unit(getResourceManagerUnit(context.config));
+  // If pacemaker has never started, an upgrade may have started corosync alone and without its oneshots.
+  const hasClusterRun = manager.inactiveExitAt > 0;
   for (const { unit } of earlier) {
     const history = await readHistory(unit, context.ports.systemd);
-    if (countsAsFinished(history, manager.inactiveExitAt > 0)) markFinished(context, unit, history);
+    if (countsAsFinished(history, hasClusterRun)) markFinished(context, unit, history);
   }
 }
 

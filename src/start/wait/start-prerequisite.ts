@@ -124,7 +124,10 @@ async function startAfterFailures(
 
     if (due === 'after-pause') await context.ports.clock.sleep(pause, signal);
     // A partial request would run the other dependencies again before systemd refuses it.
-    while (started.is === 'refused' && (await lacksRequirement(toStart.unit, context).catch(ignoreSystemdError)))
+    while (
+      started.is === 'refused' &&
+      (await hasUnloadableRequirement(toStart.unit, context).catch(ignoreSystemdError))
+    )
       await context.ports.clock.sleep(pause, signal);
     while (!prerequisite.isAwaited() || (await wouldUndoStop(context, toStart.unit, prerequisite, requestedAt)))
       await context.ports.clock.sleep(pause, signal);
@@ -132,7 +135,7 @@ async function startAfterFailures(
   }
 }
 
-async function lacksRequirement(unit: string, { ports }: RunContext): Promise<boolean> {
+async function hasUnloadableRequirement(unit: string, { ports }: RunContext): Promise<boolean> {
   const readUnit = createCachedUnitReader(ports.systemd);
   const needed = await findReachableUnits([unit], readUnit, facts =>
     isUpWithoutJob(facts) ? [] : [...facts.requires, ...facts.bindsTo],

@@ -54,13 +54,13 @@ export async function startAheadOfCluster(
   const [facts, parked] = await Promise.all([ports.systemd.unit(unit), readParkedUnits(ports)]);
   const waiting = parked.filter(entry => entry.role === 'follows' && !entry.wasQueued && !isDue(entry));
   const wanted = facts.wants.filter(name => !facts.after.includes(name) && waiting.some(entry => entry.unit === name));
-  const later = await keepUnitsAfterDaemons(wanted, ports.systemd);
+  const later = await findUnitsOrderedAfterDaemons(wanted, ports.systemd);
   if (later.length === 0) return startWithout(unit, dropped, ports.systemd, stop.signal);
   return requestUnitStartWithout([...dropped, ...later], context, facts, stop.signal);
 }
 
-/** Any other unit waits only for a service before the daemons, and may provide a prerequisite. */
-async function keepUnitsAfterDaemons(units: readonly string[], systemd: Systemd): Promise<string[]> {
+/** A parked unit without such an order waits only for a service before the daemons. It may provide a prerequisite. */
+async function findUnitsOrderedAfterDaemons(units: readonly string[], systemd: Systemd): Promise<string[]> {
   const readUnit = createCachedUnitReader(systemd);
   const later: string[] = [];
   for (const unit of units) {
